@@ -71,6 +71,7 @@ std::vector<AccessChange> access_changes(const Plan& plan, const resources::Cont
   AccessReview review{.plan = plan, .context = context};
   add_group_access(review);
   add_address_set_access(review);
+  add_dangling_filters(review);
   add_row_access(review);
   return std::move(review.found);
 }

@@ -214,6 +214,30 @@ void add_generated_filter_change(AccessReview& review, const ChangedRow& row, co
   }
 }
 
+void add_dangling_filters(AccessReview& review) {
+  if (!review.renamed.loses_any()) return;
+  const auto add_if_dangling = [&](const network::Row& filter, const std::string& prefix) {
+    if (can_only_allow(review, filter) || !review.renamed.has_lost_name(filter.text("match"))) return;
+    review
+        .add(prefix + filter.kind->one + ' ' + filter.label(), "names a row that is renamed or deleted",
+             filter.place("match"))
+        .before = {inline_table(written_values(filter))};
+  };
+  const Desired& desired = review.context.desired;
+  for (const RowKind* kind : catalog::kinds_with_match()) {
+    if (!catalog::is_acl(*kind) && kind != &catalog::router_policy()) continue;
+    for (const auto& [key, spec] : desired.rows_of(*kind)) add_if_dangling(spec, "");
+    // Both kinds of ACL are in one table.
+    const RowsSeen* seen =
+        kind == &catalog::switch_acl() ? nullptr : resources::rows_seen(review.context.facts, *kind);
+    if (seen == nullptr) continue;
+    for (const auto& [uuid, columns] : seen->rows())
+      if (const network::Row row(*kind, columns, uuid, nullptr, &desired);
+          row.manager() != network::Manager::configuration)
+        add_if_dangling(row, "unmanaged ");
+  }
+}
+
 void add_address_set_access(AccessReview& review) {
   const RowKind& kind = catalog::address_set();
   std::optional<SetUses> uses;

@@ -24,9 +24,28 @@
 namespace kiln::planner {
 namespace {
 
-/// The names of the live ports, unless the plan deletes them. With `default_acl_drop`, also a deleted port
-/// may take the last ACL from its switch.
-std::vector<std::string> remaining_ports(const AccessReview& review, const std::vector<Uuid>& uuids) {
+/// True if the group may drop traffic of other ports. Its ACLs apply to each switch on which it has a member,
+/// and `default_acl_drop` applies to each switch with an ACL.
+bool filters_other_ports(const AccessReview& review, const Change& change) {
+  if (review.drops_by_default()) return true;
+  const std::optional<ChangedRow> group = review.rows_of(catalog::port_group(), change);
+  const RowsSeen* seen = resources::rows_seen(review.context.facts, catalog::acl());
+  if (!group || !group->before || seen == nullptr) return false;
+  const std::string members = " == @" + group->before->name() + " && ";
+  return std::ranges::any_of(group->before->column("acls").as_uuids(), [&](const Uuid& uuid) {
+    if (!seen->rows().contains(uuid)) return true;
+    const network::Row acl(catalog::acl(), seen->rows().at(uuid));
+    const std::string match = acl.text("match") + " && ";
+    return !can_only_allow(review, acl) && !match.starts_with("inport" + members) &&
+           !match.starts_with("outport" + members);
+  });
+}
+
+/// The names of the live ports that a group loses. Those that the plan deletes count only if others gain by
+/// it.
+std::vector<std::string> remaining_ports(const AccessReview& review, const Change& group,
+                                         const std::vector<Uuid>& uuids) {
+  const bool counts_deleted = !uuids.empty() && filters_other_ports(review, group);
   const RowKind& kind = catalog::logical_switch_port();
   const RowsSeen* seen = resources::rows_seen(review.context.facts, kind);
   std::vector<std::string> names;
@@ -36,7 +55,7 @@ std::vector<std::string> remaining_ports(const AccessReview& review, const std::
       continue;
     }
     const network::Row port(kind, seen->rows().at(uuid), uuid, nullptr, &review.context.desired);
-    if (review.verb_of(kind, port.marked_key()) != Verb::remove || review.drops_by_default())
+    if (review.verb_of(kind, port.marked_key()) != Verb::remove || counts_deleted)
       names.push_back(port.label());
   }
   return names;
@@ -56,7 +75,7 @@ void add_member_change(AccessReview& review, const Change& group, const std::str
   for (const std::string& name : seen == nullptr ? std::vector<std::string>() : lost_elements(*ports))
     if (const auto named = seen->names().find(name); named != seen->names().end())
       left.push_back(named->second);
-  std::vector<std::string> remaining = remaining_ports(review, left);
+  std::vector<std::string> remaining = remaining_ports(review, group, left);
   if (joined.empty() && remaining.empty()) return;
   AccessChange& change = review.add(subject, "ports", ports->span);
   change.before = std::move(remaining);
@@ -69,7 +88,8 @@ bool add_deleted_group(AccessReview& review, const ChangedRow& group, const std:
   const bool was_security_group = std::ranges::any_of(acls, [](const ChangedRow& acl) {
     return acl.change->id.own_name() == "ingress.drop" || acl.change->id.own_name() == "ingress.would-drop";
   });
-  std::vector<std::string> ports = remaining_ports(review, group.before->value("ports").as_uuids());
+  std::vector<std::string> ports =
+      remaining_ports(review, *group.change, group.before->value("ports").as_uuids());
   if (ports.empty() && acls.empty()) return true;
   const bool describes_acls = was_security_group || ports.empty();
   AccessChange& change =

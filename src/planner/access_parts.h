@@ -87,6 +87,7 @@ void add_generated_filter_change(AccessReview& review, const ChangedRow& row, co
 /// Each of these adds the changes of some kinds.
 void add_group_access(AccessReview& review);        ///< port groups, security groups and their ACLs
 void add_address_set_access(AccessReview& review);  ///< address sets
+void add_dangling_filters(AccessReview& review);    ///< filters that name a renamed or deleted row
 void add_row_access(AccessReview& review);          ///< all other rows, and the global options
 
 /// Describes the changes to the ACLs of a security group that the configuration has.

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/diag.h"
+#include "base/ip.h"
 #include "base/text.h"
 #include "base/toml_string.h"
 #include "catalog/catalog.h"
@@ -18,9 +19,11 @@
 #include "model/spec.h"
 #include "model/state.h"
 #include "model/trouble.h"
+#include "network/model.h"
 #include "network/ports.h"
 #include "network/row.h"
 #include "planner/access_parts.h"
+#include "planner/address_owners.h"
 #include "planner/rule_text.h"
 #include "resources/nb/global_options.h"
 #include "resources/nb/rows.h"
@@ -165,11 +168,53 @@ class RowReview {
       add_generated_filter_change(review_, *row, change.shorthand, std::string(change.id.own_name()));
   }
 
-  /// A route that discards is a filter.
+  /// True if the traffic of a deleted route may follow another one.
+  bool has_other_route(const network::Row& route, const std::string& router) const {
+    const std::optional<Prefix> network = Prefix::parse(route.text("ip-prefix"));
+    const auto takes_over = [&](const network::Row& other) {
+      const std::optional<Prefix> wider = Prefix::parse(other.text("ip-prefix"));
+      const bool is_by_source = route.text("policy") == "src-ip" || other.text("policy") == "src-ip";
+      return other.text("nexthop") != "discard" &&
+             (!network || !wider || is_by_source || wider->includes(*network));
+    };
+    const RowKind& kind = catalog::static_route();
+    if (const RowSpec* spec = desired_.find(kind.parent(), router))
+      if (std::ranges::any_of(desired_.rows_in(*spec, kind),
+                              [&](const RowSpec* other) { return takes_over(*other); }))
+        return true;
+    const network::Model& live = resources::live_model(review_.context);
+    const network::Row* holder = live.find(kind.parent(), router);
+    return holder != nullptr &&
+           std::ranges::any_of(live.children(*holder, kind), [&](const network::Row& other) {
+             return other.manager() != network::Manager::configuration && takes_over(other);
+           });
+  }
+
+  /// True if the text has the address of a port, or the subnet of a switch, that remains.
+  bool names_remaining_port(const std::string& text) const {
+    if (!owners_) owners_.emplace(desired_);
+    return std::ranges::any_of(addresses_in(text), [&](std::string_view address) {
+      return !owners_->selector_of(*Prefix::parse(address)).empty();
+    });
+  }
+
+  /// A route is a filter if it discards, or if it keeps traffic from another route. A translation is one if
+  /// it hides an address.
+  bool hides_traffic(const network::Row& row, const Change& change) const {
+    if (row.kind == &catalog::static_route())
+      return row.text("nexthop") == "discard" || has_other_route(row, std::string(change.id.parent()));
+    if (row.kind == &catalog::nat())
+      return names_remaining_port(row.text(row.text("type") == "snat" ? "logical-ip" : "external-ip"));
+    return std::ranges::any_of(row.map("vips"),
+                               [&](const auto& vip) { return names_remaining_port(vip.first); });
+  }
+
   void add_deletion(const RowKind& kind, const Change& change) {
-    if (&kind != &catalog::static_route() || verb_of_parent(kind, change) == Verb::remove) return;
+    const bool is_in_router = &kind == &catalog::static_route() || &kind == &catalog::nat();
+    if (is_in_router ? verb_of_parent(kind, change) == Verb::remove : &kind != &catalog::load_balancer())
+      return;
     if (const std::optional<ChangedRow> row = review_.rows_of(kind, change);
-        row && row->before->text("nexthop") == "discard")
+        row && hides_traffic(*row->before, change))
       review_.add(access_subject(kind, change.id), access_key(kind, change), {}).before = {
           inline_table(written_values(*row->before))};
   }
@@ -255,7 +300,9 @@ class RowReview {
     if (&kind == &catalog::logical_switch() && attribute.path == "load_balancer_group")
       return !std::ranges::all_of(gained_elements(attribute),
                                   [&](const std::string& name) { return has_only_new_balancers(name); });
-    if (attribute.path.starts_with("vips:")) return !gained_elements(with_backend_sets(attribute)).empty();
+    if (attribute.path.starts_with("vips:"))
+      return attribute.to ? !gained_elements(with_backend_sets(attribute)).empty()
+                          : names_remaining_port(attribute.path.substr(std::string_view("vips:").size()));
     return change.verb != Verb::create &&
            (!is_set_attribute(attribute) || !gained_elements(attribute).empty());
   }
@@ -290,6 +337,7 @@ class RowReview {
 
   AccessReview& review_;
   const Desired& desired_;
+  mutable std::optional<OwnerIndex> owners_;
   // Positions in AccessReview::found.
   std::map<Span, std::size_t> summaries_;      ///< by the place that generates the rows
   std::map<std::string, std::size_t> routes_;  ///< by shorthand

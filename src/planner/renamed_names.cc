@@ -14,12 +14,16 @@ namespace kiln::planner {
 
 RenamedNames::RenamedNames(const Plan& plan) {
   for (const Change& change : plan.changes) {
+    const std::string& kind = change.id.kind;
+    if (change.verb == Verb::remove && kind == catalog::address_set().name)
+      deleted_.insert('$' + change.id.name);
+    if (change.verb == Verb::remove && kind == catalog::port_group().name)
+      deleted_.insert({'@' + change.id.name, '$' + change.id.name + "_ip4", '$' + change.id.name + "_ip6"});
     if (change.verb != Verb::update) continue;
     const auto name = std::ranges::find(change.attributes, "name", &AttributeChange::path);
     if (name == change.attributes.end() || !name->from || !name->to) continue;
     const std::string from = to_text(*name->from);
     const std::string to = to_text(*name->to);
-    const std::string& kind = change.id.kind;
     if (kind == catalog::logical_switch_port().name || kind == catalog::logical_router_port().name)
       names_['"' + from] = to;
     if (kind == catalog::address_set().name) names_['$' + from] = to;
@@ -44,6 +48,17 @@ std::string RenamedNames::in_match(const std::string& text) const {
       done = constant.range.end;
     }
   return renamed + text.substr(done);
+}
+
+bool RenamedNames::has_lost_name(const std::string& text) const {
+  const match::Parsed parsed = match::parse(text);
+  if (!parsed.expression) return false;
+  return std::ranges::any_of(match::leaves(*parsed.expression), [&](const match::Leaf& leaf) {
+    return std::ranges::any_of(leaf.constants, [&](const match::Constant& constant) {
+      const std::string name = text[constant.range.begin] + constant.name;
+      return !constant.numeric() && (names_.contains(name) || deleted_.contains(name));
+    });
+  });
 }
 
 std::string RenamedNames::find(char sign, const std::string& name) const {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "model/plan.h"
@@ -19,10 +20,16 @@ class RenamedNames {
   std::string port_group(const std::string& name) const { return find('@', name); }
   std::string in_match(const std::string& text) const;
 
+  /// True if the plan renames such a row, or deletes a port group or an address set.
+  bool loses_any() const { return !names_.empty() || !deleted_.empty(); }
+  /// True if the match has the name of one of them.
+  bool has_lost_name(const std::string& text) const;
+
  private:
   std::string find(char sign, const std::string& name) const;
 
   std::map<std::string, std::string> names_;  ///< by the old name, after the sign that it has in a match
+  std::set<std::string> deleted_;             ///< likewise
 };
 
 }  // namespace kiln::planner

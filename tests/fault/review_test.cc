@@ -253,6 +253,49 @@ TEST(Review, counts_a_stricter_setting_as_opening_where_other_rows_make_it_so) {
         << removed;
 }
 
+TEST(Review, lists_the_filters_and_routes_that_a_change_of_another_row_disables) {
+  const std::string tables = R"(
+[nodes.n1]
+address = "192.0.2.11"
+[routers.r.routes]
+all = { ip-prefix = "10.9.0.0/16", nexthop = "10.1.0.8" }
+inspected = { ip-prefix = "10.9.0.0/24", nexthop = "10.1.0.9" }
+[switches.s]
+subnet = "10.1.0.0/24"
+router = "r"
+ports.x = { ip = "10.1.0.10" }
+ports.y = { ip = "10.1.0.11", mac = "02:00:00:00:00:11" }
+acls.port = { direction = "to-lport", priority = 9, match = 'outport == "s-y"', action = "drop" }
+acls.set = { direction = "to-lport", priority = 8, match = 'ip4.src == $bad', action = "drop" }
+[load-balancers]
+hiding = { router = "r", vips = { "10.1.0.11:22" = "10.1.0.12:22" } }
+[address-sets]
+bad = { addresses = ["10.6.0.0/24"] }
+[port-groups.g]
+ports = ["s/x"]
+acls.no = { direction = "to-lport", priority = 7, match = "tcp.dst == 22", action = "drop" }
+)";
+  const std::vector<std::pair<std::vector<Edit>, std::string>> cases{
+      {{{"hiding =", "#"}}, "opens load balancer hiding"},
+      {{{"inspected =", "#"}}, "opens router r, routes.inspected"},
+      {{{"ports.y = {", "ports.z = { moved = 's/y',"}}, "s/port, names a row that is renamed"},
+      {{{"bad = {", "worse = { moved = 'bad',"}}, "s/set, names a row that is renamed"},
+      {{{"bad = {", "#"}}, "s/set, names a row that is renamed"},
+      {{{"ports.x =", "#"}, {R"(["s/x"])", "[]"}}, "opens port group g, ports: s/x -> "}};
+  Applied applied(tables);
+  for (const auto& [edits, row] : cases)
+    EXPECT_THAT(rows_of(applied.plan(edited(tables, edits))),
+                testing::Contains(testing::AllOf(testing::StartsWith("opens"), HasSubstr(row))));
+}
+
+TEST(Review, shows_an_opened_rule_of_all_tenants_before_most_of_their_own_changes) {
+  const Edit office{"[{ tcp = 443 }]", R"([{ tcp = 443 }, { from = "198.51.OUT.0/24", tcp = 22 }])"};
+  const Plan plan = Applied(company(6))
+                        .plan(edited(company(6, office),
+                                     {{"tcp = 5432 }]\negress", "tcp = 5432 }, { tcp = 5432 }]\negress"}}));
+  EXPECT_THAT(rows_of(plan).at(2), HasSubstr("-> { tcp = 5432 }"));
+}
+
 TEST(Review, reads_the_old_rule_of_names_with_underscores) {
   const std::string tables =
       "[nodes.n1]\naddress = '192.0.2.11'\n[switches.a]\n[switches.a_b]\nsubnet = '10.1.0.0/24'\nports.x_1 = "
@@ -418,7 +461,8 @@ TEST(Review, tells_each_kind_of_change_that_opens_from_those_that_close) {
        {"opens uplink of router r, inbound.ip4 allows ip4.dst:  -> 203.0.113.9",
         R"(opens router r, nat:  -> { external-ip = "203.0.113.9", logical-ip = "10.1.0.10", type = "dnat_and_snat" })"}},
       {{"snat = \"auto\"", R"(snat = "auto", inbound = ["10.1.0.0/24"])"},
-       {"opens uplink of router r, inbound.ip4 allows ip4.dst:  -> 10.1.0.0/24"}}};
+       {"opens uplink of router r, inbound.ip4 allows ip4.dst:  -> 10.1.0.0/24",
+        R"(opens router r, nat.uplink.10.1.0.0_24: { external-ip = "203.0.113.2", logical-ip = "10.1.0.0/24", type = "snat" } -> )"}}};
   Applied applied(kEveryKind);
   for (const auto& [edit, rows] : cases)
     EXPECT_THAT(rows_of(applied.plan(edited(kEveryKind, {edit}))), testing::UnorderedElementsAreArray(rows))
