@@ -159,6 +159,17 @@ std::string outline_of(const Comparable& change) {
   return outline;
 }
 
+/// The line of the module or, without one, what the first two fields have apart from the instance.
+std::string origin_of(const Comparable& change, const InstanceGuess& guess) {
+  if (!change.source.empty()) return change.source;
+  Comparable head = change;
+  head.fields.resize(std::min<std::size_t>(head.fields.size(), 2));
+  return key_without_instance(head, guess, {});
+}
+
+constexpr std::size_t kMostOfOrigin = 3;
+constexpr std::size_t kMostOfOutline = 2;
+
 using KeyCounts = std::unordered_map<std::string, std::size_t>;
 
 /// The guess that most changes share, among the shortest that any other change shares. A longer one would
@@ -187,6 +198,7 @@ std::vector<InstanceGroup> group_by_instance(const std::vector<Comparable>& chan
     std::vector<std::pair<std::string, std::size_t>> members;  // with their names
     std::string shape;
     std::string outline;
+    std::string origin;
     bool is_repeat = false;
   };
   std::vector<Found> found;
@@ -196,23 +208,37 @@ std::vector<InstanceGroup> group_by_instance(const std::vector<Comparable>& chan
     const InstanceGuess& guess = best_guess(guesses[at], counts);
     const auto [position, is_new] = positions.try_emplace(guess.key, found.size());
     if (is_new)
-      found.push_back(
-          {.members = {}, .shape = without_digits(guess.key), .outline = outline_of(changes[at])});
+      found.push_back({.members = {},
+                       .shape = without_digits(guess.key),
+                       .outline = outline_of(changes[at]),
+                       .origin = origin_of(changes[at], guess)});
     Found& group = found[position->second];
     group.members.emplace_back(changes[at].names.empty() ? "" : changes[at].names[guess.name], at);
     ++shapes[group.shape];
   }
-  // Many groups with one outline are one common change, whose values differ between the instances.
-  std::map<std::pair<std::string, std::size_t>, std::size_t> outlines;
-  for (const Found& group : found) outlines[{group.outline, group.members.size()}] += group.members.size();
+  // Many groups with one origin, or with one outline, are one common change whose values differ between the
+  // instances. After its first few groups, such a change waits for all others.
+  using Counts = std::map<std::pair<std::string, std::size_t>, std::size_t>;
+  Counts origins;
+  Counts outlines;
+  for (const Found& group : found) {
+    ++origins[{group.origin, group.members.size()}];
+    ++outlines[{group.outline, group.members.size()}];
+  }
   std::ranges::stable_sort(found, {}, [&](const Found& group) {
     const std::size_t size = group.members.size();
-    return std::tuple(size, outlines.at({group.outline, size}), shapes.at(group.shape));
+    const std::size_t of_origin = origins.at({group.origin, size});
+    return std::tuple(size, of_origin > kMostOfOrigin ? of_origin : 0, outlines.at({group.outline, size}),
+                      shapes.at(group.shape));
   });
-  // After its first few groups, such a change waits for all others.
-  constexpr std::size_t kMostInFront = 2;
-  std::map<std::pair<std::string, std::size_t>, std::size_t> seen;
-  for (Found& group : found) group.is_repeat = ++seen[{group.outline, group.members.size()}] > kMostInFront;
+  origins.clear();
+  outlines.clear();
+  for (Found& group : found) {
+    const std::size_t size = group.members.size();
+    const std::size_t of_origin = ++origins[{group.origin, size}];
+    const std::size_t of_outline = ++outlines[{group.outline, size}];
+    group.is_repeat = of_origin > kMostOfOrigin || of_outline > kMostOfOutline;
+  }
   std::ranges::stable_sort(found, {}, &Found::is_repeat);
   std::vector<InstanceGroup> groups;
   for (Found& one : found) {

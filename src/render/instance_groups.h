@@ -17,6 +17,7 @@ struct Comparable {
   std::string instance;            ///< the instance of a module, or "" if it is not known
   /// Everything that must be equal. The order within a field does not matter.
   std::vector<std::vector<std::string>> fields;
+  std::string source = {};  ///< equal for the changes that one line of a module makes; "" if it is not known
 };
 
 struct InstanceGroup {

@@ -69,8 +69,11 @@ std::vector<AccessRow> access_rows(const Plan& plan, AccessChange::Effect effect
     comparables.push_back(
         {.names = names_in_subject(change.subject),
          .instance = change.span.file.instance(),
-         .fields = {
-             {change.subject}, {change.key}, change.before, change.after, {origin_of_access(plan, change)}}});
+         .fields =
+             {{change.subject}, {change.key}, change.before, change.after, {origin_of_access(plan, change)}},
+         .source = change.span.file.instance().empty() ? ""
+                                                       : fmt::format("{}:{}:{}", change.span.file.text(),
+                                                                     change.span.line, change.span.column)});
   }
   std::vector<AccessRow> rows;
   for (const InstanceGroup& group : group_by_instance(comparables, plan.address_owners)) {
