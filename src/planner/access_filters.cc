@@ -217,7 +217,12 @@ void add_generated_filter_change(AccessReview& review, const ChangedRow& row, co
 void add_dangling_filters(AccessReview& review) {
   if (!review.renamed.loses_any()) return;
   const auto add_if_dangling = [&](const network::Row& filter, const std::string& prefix) {
-    if (can_only_allow(review, filter) || !review.renamed.has_lost_name(filter.text("match"))) return;
+    const std::string& text = filter.text("match");
+    const bool is_kept =
+        filter.columns != nullptr || review.verb_of(*filter.kind, filter.label()) == Verb::none;
+    const bool opens = (is_kept && review.renamed.has_taken_name(text)) ||
+                       (!can_only_allow(review, filter) && review.renamed.has_lost_name(text));
+    if (!opens) return;
     review
         .add(prefix + filter.kind->one + ' ' + filter.label(), "names a row that is renamed or deleted",
              filter.place("match"))

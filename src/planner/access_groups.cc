@@ -104,6 +104,7 @@ bool add_deleted_group(AccessReview& review, const ChangedRow& group, const std:
 
 /// Where groups filter traffic, a new port that is in none of them is open.
 void add_ungrouped_ports(AccessReview& review) {
+  constexpr std::string_view kLinkTypes[] = {"l2gateway", "localnet", "router", "vtep"};
   const Desired& desired = review.context.desired;
   const RowKind& kind = catalog::logical_switch_port();
   const auto changes = review.changes_of(kind.name);
@@ -118,7 +119,8 @@ void add_ungrouped_ports(AccessReview& review) {
   for (const Change& change : changes) {
     if (change.verb != Verb::create || members.contains(change.id.name)) continue;
     const RowSpec* port = desired.find(kind, change.id.name);
-    if (port == nullptr || !port->text("type").empty()) continue;
+    if (port == nullptr || port->generated || std::ranges::count(kLinkTypes, port->text("type")) > 0)
+      continue;
     const auto [position, is_new] = positions.try_emplace(port->parent, review.found.size());
     if (is_new) review.add("switch " + port->parent, "ports that no group filters", change.span);
     review.found[position->second].after.push_back(port->name);

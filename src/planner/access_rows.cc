@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -76,11 +77,11 @@ bool is_set_attribute(const AttributeChange& attribute) {
 }
 
 /// A port's own addresses follow from its name and its subnet, unless the user writes them.
-bool opens_port(const AttributeChange& attribute, const RowSpec& port, bool has_acls) {
+bool opens_port(const AttributeChange& attribute, const RowSpec& port, bool has_filters) {
   const std::vector<std::string> gained = gained_elements(attribute);
   if (attribute.path == "addresses")
     return std::ranges::count(gained, "unknown") > 0 ||
-           (has_acls && !gained.empty() && (port.places.has("ip") || port.places.has("addresses")));
+           (has_filters && !gained.empty() && (port.places.has("ip") || port.places.has("addresses")));
   const auto* entries = attribute.to ? std::get_if<std::set<std::string>>(&*attribute.to) : nullptr;
   if (entries == nullptr || entries->empty()) return true;
   if (lost_elements(attribute).empty() && gained.size() == entries->size()) return false;  // It is turned on.
@@ -259,12 +260,18 @@ class RowReview {
   /// A new port that may use the addresses of the ports that are there already.
   void add_unsecured_port(const Change& change) {
     const RowKind& kind = catalog::logical_switch_port();
-    if (change.touches("port_security") || verb_of_parent(kind, change) == Verb::create) return;
-    if (const RowSpec* port = desired_.find(kind, change.id.name);
-        port != nullptr && (port->places.has("port-security") ||
-                            std::ranges::count(network::address_entries(*port), "unknown") > 0))
-      review_.add("port " + change.id.name, "port-security", port->places.at("port-security")).after = {
-          "false"};
+    const RowSpec* port =
+        verb_of_parent(kind, change) == Verb::create ? nullptr : desired_.find(kind, change.id.name);
+    if (port == nullptr) return;
+    const std::string subject = "port " + change.id.name;
+    if (change.touches("port_security")) {
+      if (port->places.has("allowed-addresses"))
+        review_.add(subject, "allowed-addresses", port->places.at("allowed-addresses")).after =
+            port->texts("allowed-addresses");
+    } else if (port->places.has("port-security") ||
+               std::ranges::count(network::address_entries(*port), "unknown") > 0) {
+      review_.add(subject, "port-security", port->places.at("port-security")).after = {"false"};
+    }
   }
 
   /// True for the generated group of a router if the virtual addresses in it are new, and so listed already.
@@ -285,6 +292,20 @@ class RowReview {
            (attribute.path == "networks" || attribute.path == "nexthop");
   }
 
+  bool loses_hiding_balancer(const Change& change, const AttributeChange& attribute) const {
+    if (!attribute.path.starts_with("load_balancer")) return false;
+    std::vector<std::string> balancers;
+    for (const std::string& name : lost_elements(attribute))
+      if (attribute.path == "load_balancer")
+        balancers.push_back(name);
+      else if (const RowSpec* group = desired_.find(catalog::load_balancer_group(), name))
+        std::ranges::copy(group->texts("load-balancers"), std::back_inserter(balancers));
+    return std::ranges::any_of(balancers, [&](const std::string& name) {
+      const RowSpec* balancer = desired_.find(catalog::load_balancer(), name);
+      return balancer != nullptr && hides_traffic(*balancer, change);
+    });
+  }
+
   bool attribute_opens(const RowKind& kind, const Change& change, const AttributeChange& attribute) const {
     if (attribute.path == resources::kUnmanagedAcls) return true;
     if (&kind == &catalog::port_group()) return false;  // add_group_access() has its ports.
@@ -293,10 +314,11 @@ class RowReview {
     if (&kind == &catalog::logical_switch_port() &&
         (attribute.path == "addresses" || attribute.path == "port_security")) {
       const RowSpec* port = desired_.find(kind, change.id.name);
-      const bool has_acls =
-          !desired_.rows_of(catalog::acl()).empty() || !desired_.rows_of(catalog::switch_acl()).empty();
-      return port != nullptr && opens_port(attribute, *port, has_acls);
+      const bool has_filters = std::ranges::any_of(
+          catalog::kinds_with_match(), [&](const RowKind* each) { return !desired_.rows_of(*each).empty(); });
+      return port != nullptr && opens_port(attribute, *port, has_filters);
     }
+    if (loses_hiding_balancer(change, attribute)) return true;
     if (&kind == &catalog::logical_switch() && attribute.path == "load_balancer_group")
       return !std::ranges::all_of(gained_elements(attribute),
                                   [&](const std::string& name) { return has_only_new_balancers(name); });

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <string>
+#include <vector>
 
 #include "catalog/catalog.h"
 #include "match/expression.h"
@@ -11,6 +12,20 @@
 #include "model/state.h"
 
 namespace kiln::planner {
+namespace {
+
+/// The names in a match, each after its sign.
+std::vector<std::string> signed_names(const std::string& text) {
+  const match::Parsed parsed = match::parse(text);
+  std::vector<std::string> names;
+  if (!parsed.expression) return names;
+  for (const match::Leaf& leaf : match::leaves(*parsed.expression))
+    for (const match::Constant& constant : leaf.constants)
+      if (!constant.numeric()) names.push_back(text[constant.range.begin] + constant.name);
+  return names;
+}
+
+}  // namespace
 
 RenamedNames::RenamedNames(const Plan& plan) {
   for (const Change& change : plan.changes) {
@@ -30,6 +45,10 @@ RenamedNames::RenamedNames(const Plan& plan) {
     if (kind != catalog::port_group().name) continue;
     names_['@' + from] = to;
     for (const char* const version : {"_ip4", "_ip6"}) names_['$' + from + version] = to + version;
+  }
+  for (const auto& [from, to] : names_) {
+    taken_.insert(from.front() + to);
+    if (from.front() == '"') taken_.insert(from);  // A new port may get it.
   }
 }
 
@@ -51,13 +70,14 @@ std::string RenamedNames::in_match(const std::string& text) const {
 }
 
 bool RenamedNames::has_lost_name(const std::string& text) const {
-  const match::Parsed parsed = match::parse(text);
-  if (!parsed.expression) return false;
-  return std::ranges::any_of(match::leaves(*parsed.expression), [&](const match::Leaf& leaf) {
-    return std::ranges::any_of(leaf.constants, [&](const match::Constant& constant) {
-      const std::string name = text[constant.range.begin] + constant.name;
-      return !constant.numeric() && (names_.contains(name) || deleted_.contains(name));
-    });
+  return std::ranges::any_of(signed_names(text), [&](const std::string& name) {
+    return names_.contains(name) || deleted_.contains(name);
+  });
+}
+
+bool RenamedNames::has_taken_name(const std::string& text) const {
+  return !taken_.empty() && std::ranges::any_of(signed_names(text), [&](const std::string& name) {
+    return taken_.contains(name);
   });
 }
 

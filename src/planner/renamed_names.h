@@ -22,13 +22,16 @@ class RenamedNames {
 
   /// True if the plan renames such a row, or deletes a port group or an address set.
   bool loses_any() const { return !names_.empty() || !deleted_.empty(); }
-  /// True if the match has the name of one of them.
+  /// True if the match has the old name of one of them.
   bool has_lost_name(const std::string& text) const;
+  /// True if the match has a name that another row takes over.
+  bool has_taken_name(const std::string& text) const;
 
  private:
   std::string find(char sign, const std::string& name) const;
 
   std::map<std::string, std::string> names_;  ///< by the old name, after the sign that it has in a match
+  std::set<std::string> taken_;               ///< likewise: the new names, and the old ones of ports
   std::set<std::string> deleted_;             ///< likewise
 };
 

@@ -267,6 +267,7 @@ ports.x = { ip = "10.1.0.10" }
 ports.y = { ip = "10.1.0.11", mac = "02:00:00:00:00:11" }
 acls.port = { direction = "to-lport", priority = 9, match = 'outport == "s-y"', action = "drop" }
 acls.set = { direction = "to-lport", priority = 8, match = 'ip4.src == $bad', action = "drop" }
+acls.future = { direction = "to-lport", priority = 10, match = 'outport == "live"', action = "allow" }
 [load-balancers]
 hiding = { router = "r", vips = { "10.1.0.11:22" = "10.1.0.12:22" } }
 [address-sets]
@@ -276,6 +277,11 @@ ports = ["s/x"]
 acls.no = { direction = "to-lport", priority = 7, match = "tcp.dst == 22", action = "drop" }
 )";
   const std::vector<std::pair<std::vector<Edit>, std::string>> cases{
+      {{{"hiding = { router = \"r\",", "hiding = {"}}, "load-balancer"},
+      {{{"ports.x = {", "ports.n.allowed-addresses = ['0.0.0.0/0']\nports.x = {"}},
+       "allowed-addresses:  -> 0.0.0.0/0"},
+      {{{"ports.x = {", "ports.n.type = 'localport'\nports.x = {"}}, "ports that no group filters:  -> n"},
+      {{{"ports.x = {", "ports.x = { name = 'live',"}}, "s/future, names a row that is renamed"},
       {{{"hiding =", "#"}}, "opens load balancer hiding"},
       {{{"inspected =", "#"}}, "opens router r, routes.inspected"},
       {{{"ports.y = {", "ports.z = { moved = 's/y',"}}, "s/port, names a row that is renamed"},
@@ -294,6 +300,28 @@ TEST(Review, shows_an_opened_rule_of_all_tenants_before_most_of_their_own_change
                         .plan(edited(company(6, office),
                                      {{"tcp = 5432 }]\negress", "tcp = 5432 }, { tcp = 5432 }]\negress"}}));
   EXPECT_THAT(rows_of(plan).at(2), HasSubstr("-> { tcp = 5432 }"));
+}
+
+TEST(Review, lists_a_new_address_that_a_router_policy_may_treat_differently) {
+  const std::string tables =
+      "[nodes.n1]\naddress = '192.0.2.11'\n[switches.s]\nsubnet = '10.1.0.0/24'\nrouter = 'r'\nports.a.ip = "
+      "'10.1.0.10'\n"
+      "[routers.r.policies]\nno = { priority = 9, match = 'ip4.src == 10.1.0.0/25', action = 'drop' }\n";
+  EXPECT_THAT(rows_of(Applied(tables).plan(edited(tables, {{"10.1.0.10", "10.1.0.200"}}))),
+              ElementsAre(testing::StartsWith("opens port s/a, addresses")));
+}
+
+TEST(Review, shows_the_opened_rule_before_a_rule_whose_list_differs_in_each_tenant) {
+  std::vector<render::Comparable> changes;
+  std::string list;
+  for (int number = 1; number <= 20; ++number) {
+    const std::string name = fmt::format("t{:02}-web", number);
+    list += fmt::format("192.0.2.0/{}, ", number);
+    changes.push_back({.names = {name}, .instance = "", .fields = {{name}, {"ingress"}, {list}}});
+  }
+  changes.push_back(
+      {.names = {"t20-db"}, .instance = "", .fields = {{"t20-db"}, {"ingress"}, {"0.0.0.0/0"}}});
+  EXPECT_THAT(render::group_by_instance(changes, {}).front().names, ElementsAre("t20-db"));
 }
 
 TEST(Review, reads_the_old_rule_of_names_with_underscores) {
