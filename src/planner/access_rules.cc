@@ -118,8 +118,9 @@ class SideReview {
       rule.emplace();
     else if (const SecurityRule* written = written_rule(acl))
       rule = *written;
-    if (rule) (acl.after ? new_ : old_).push_back({.acl = &acl, .rule = *std::move(rule)});
-    return rule.has_value();
+    if (!rule) return false;
+    (acl.after ? new_ : old_).push_back({.acl = &acl, .rule = *std::move(rule)});
+    return true;
   }
 
   std::string key_of_update(const ChangedRow& acl) const {

@@ -62,7 +62,7 @@ std::string cell_html(const checks::MatrixCell& cell) {
 /// A long list is folded.
 std::string targets_html(const std::vector<std::string>& names) {
   constexpr std::size_t kMostUnfolded = 6;
-  const std::string all = markup_text(join(names, ", "));
+  std::string all = markup_text(join(names, ", "));
   if (names.size() <= kMostUnfolded) return all;
   return fmt::format("<details><summary>{}</summary>{}</details>", markup_text(names_in_short(names)), all);
 }
