@@ -80,5 +80,5 @@ identities() { ovn-nbctl --bare --columns=_uuid,addresses list Logical_Switch_Po
 @test "a failed check names the line in the module and the instance" {
   sed 's/"@${name}-web", tcp = 8080/"@${name}-web", tcp = 8081/' "$root/examples/company/modules/tenant.toml" > modules/tenant.toml
   run -1 kiln test --ovn 25.03 --check @t02-web
-  shows "modules/tenant.toml:* in t02)*dropped by ACL*(modules/*.toml:* in [ts]"
+  shows "modules/tenant.toml:* in t02)*dropped by ACL*modules/*.toml:* in [ts]"
 }
