@@ -155,6 +155,7 @@ Result<> Hosts::run_until_quiet() {
 }
 
 /// ovn-controller handles packets in order. Once it has rejected this one, it has handled all earlier ones.
+/// The hosts' answers stay queued meanwhile, because the rejection says nothing about later packets.
 Result<> Hosts::await_controller(const Wire::Receive& receive) {
   const ovsdb::Deadline deadline(std::chrono::minutes(2));
   const Frame knock{.kind = FrameKind::request,
@@ -172,8 +173,9 @@ Result<> Hosts::await_controller(const Wire::Receive& receive) {
       return fail(ErrorCode::timed_out, "the sandbox's ovn-controller does not handle packets");
     // The switch drops packets for a controller that is far behind.
     if (pause == kKnockInterval) KILN_TRY(testbed_.check());
-    if (pause == kKnockInterval || pause.count() == 50) testbed_.wire().send(kControlInterface, knock);
-    KILN_TRY(testbed_.wire().flush(receive));
+    if (pause == kKnockInterval || pause.count() == 50)
+      KILN_TRY(testbed_.wire().send_now(kControlInterface, knock));
+    KILN_TRY(testbed_.wire().drain(receive));
     if (!controller_answered_) std::this_thread::sleep_for(pause);
   }
   return testbed_.wire().drain(receive);

@@ -51,6 +51,13 @@ Result<> Wire::send_to_datapath(const Link& link, std::string_view bytes) {
   return link.bridge->barrier();
 }
 
+Result<> Wire::send_now(const std::string& interface, const Frame& frame) {
+  const Link& link = links_[positions_.at(interface)];
+  if (uses_datapath_) return send_to_datapath(link, encode(frame));
+  link.bridge->add_frame(link.device.ofport, encode(frame));
+  return link.bridge->barrier();
+}
+
 Result<> Wire::flush(const Receive& receive) {
   for (const auto& [position, bytes] : std::exchange(queued_, {})) {
     const Link& link = links_[position];

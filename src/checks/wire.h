@@ -47,6 +47,8 @@ class Wire {
   /// Queues a frame. The next flush() sends it.
   void send(const std::string& interface, const Frame& frame) { send(interface, encode(frame)); }
   void send(const std::string& interface, std::string_view bytes);
+  /// Sends this frame alone, and leaves the queued ones for the next flush().
+  Result<> send_now(const std::string& interface, const Frame& frame);
   /// From now on, every frame that arrives at this interface is sent back as it is.
   void reflect(const std::string& interface) { links_[positions_.at(interface)].reflects = true; }
   /// Lets the datapath receive the frames. That is slow, but leaves a flow there for each, which can be
