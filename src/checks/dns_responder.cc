@@ -1,5 +1,7 @@
 #include "checks/dns_responder.h"
 
+#include <algorithm>
+
 #include "base/version.h"
 #include "catalog/catalog.h"
 
@@ -17,6 +19,22 @@ bool exempts_every_port(const std::string& version) {
 bool has_dns_records(const Uuid& datapath, const Network& network) {
   const network::Row* const on = network.model().find(catalog::logical_switch(), datapath);
   return on != nullptr && !network.model().references(*on, "dns-records").empty();
+}
+
+std::size_t most_dns_lookups(const Probe& probe, const FirstHop& hop, const Forwarding& forwarding) {
+  if (probe.service.protocol != Protocol::udp || !probe.is_unicast()) return 0;
+  const Course course = forwarding.follow(probe, hop, Packets::of_probe);
+  if (probe.header.source_port != kDnsPort &&
+      std::ranges::count(course.destinations, kDnsPort, &Via::port) == 0)
+    return 0;
+  // The request may enter a switch by several ports, and the reply may pass other switches.
+  const auto datapath_of = [](const network::Row* port) { return port->parent->uuid; };
+  std::size_t lookups = 0;
+  for (const Uuid& datapath : course.datapaths)
+    if (has_dns_records(datapath, forwarding.network()))
+      lookups +=
+          std::max(1UZ, static_cast<std::size_t>(std::ranges::count(course.inports, datapath, datapath_of)));
+  return lookups;
 }
 
 std::string dns_exemption(const Probe& probe, bool covers_dns_port, const std::string& ovn_version,

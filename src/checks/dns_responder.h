@@ -1,7 +1,9 @@
 #pragma once
 
+#include <cstddef>
 #include <string>
 
+#include "checks/forwarding.h"
 #include "checks/network.h"
 #include "checks/probe.h"
 
@@ -14,6 +16,10 @@ inline constexpr int kDnsPort = 53;
 
 /// False for a router.
 bool has_dns_records(const Uuid& datapath, const Network& network);
+
+/// How often the request or the reply of a probe may go to ovn-controller for a lookup. Each switch with DNS
+/// records does its own, also for a datagram that comes from a router.
+std::size_t most_dns_lookups(const Probe& probe, const FirstHop& hop, const Forwarding& forwarding);
 
 /// Says which datagrams pass the ACLs of the probe's target although it was denied, or returns "".
 std::string dns_exemption(const Probe& probe, bool covers_dns_port, const std::string& ovn_version,

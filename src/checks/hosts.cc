@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "checks/adapt.h"
+#include "checks/dns_responder.h"
 #include "checks/setup_messages.h"
 #include "checks/uncertain_replies.h"
 #include "config/sugar/subnet_options.h"
@@ -136,6 +137,16 @@ Result<> Hosts::play(const std::vector<Attempt*>& attempts, const AfterPacket& a
   return {};
 }
 
+/// A missing packet may pass through ovn-controller for each DNS lookup, then for an ICMP error or a reset,
+/// and then for ARP.
+std::size_t Hosts::most_controller_passes() const {
+  std::size_t lookups = 0;
+  for (const auto& [id, conversation] : conversations_)
+    if (const Attempt& attempt = *conversation.attempt; attempt.is_lost())
+      lookups = std::max(lookups, most_dns_lookups(*attempt.probe, attempt.hop, forwarding_));
+  return lookups + 2;
+}
+
 Result<> Hosts::run_until_quiet() {
   Wire& wire = testbed_.wire();
   const Wire::Receive receive = [this](const std::string& interface, const Frame& frame) {
@@ -148,8 +159,8 @@ Result<> Hosts::run_until_quiet() {
   };
   while (wire.has_queued()) {
     KILN_TRY(wire.flush(receive));
-    // A packet can pass through ovn-controller twice: for a DNS lookup, and then for ARP.
-    for (int pass = 0; pass < 2 && must_wait(); ++pass) KILN_TRY(await_controller(receive));
+    for (std::size_t passes = must_wait() ? most_controller_passes() : 0; passes > 0 && must_wait(); --passes)
+      KILN_TRY(await_controller(receive));
   }
   return {};
 }

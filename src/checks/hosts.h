@@ -80,6 +80,7 @@ class Hosts {
 
   Result<> take(const std::vector<Claim>& claims);
   bool has_address(const Port& port, const Ip& ip) const;
+  std::size_t most_controller_passes() const;
   Result<> run_until_quiet();
   Result<> await_controller(const Wire::Receive& receive);
   void send(Packet packet, Conversation& conversation);

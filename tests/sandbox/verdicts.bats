@@ -226,6 +226,33 @@ verdict_is() {
   verdict_is partial a/a1 b/b1 'udp = 53'
 }
 
+# switches_in_a_row COUNT: routers connect the switches s1 to sCOUNT. Each has a port p, and so DNS records.
+switches_in_a_row() {
+  local n
+  for ((n = 1; n <= $1; n++)); do add "switches.s$n."{"subnet = '10.1.$n.0/24'","router = 'r$n'",'ports.p = {}'}; done
+  for ((n = 2; n <= $1; n++)); do
+    add "routers.r$((n - 1)).ports.next = { switch = 's$n', networks = ['10.1.$n.254/24'] }" \
+      "routers.r$((n - 1)).routes.on = { ip-prefix = '10.1.0.0/16', nexthop = '10.1.$n.1' }" \
+      "routers.r$n.routes.back = { ip-prefix = '10.1.1.0/24', nexthop = '10.1.$n.254' }"
+  done
+}
+
+# bats test_tags=each-release
+@test "a request is not lost while each switch on its way does a DNS lookup" {
+  switches_in_a_row 8
+  verdict_is allow s1/p s8/p 'udp = 53'
+  add 'load-balancers.dns = { router = "r1", protocol = "udp", vips = { "10.9.0.1:5353" = "s8/p:53" } }'
+  verdict_is allow s1/p 10.9.0.1 'udp = 5353'
+}
+
+@test "a reply is not lost while each switch on its way does a DNS lookup" {
+  switches_in_a_row 8
+  acl s8 rest to-lport 1 'outport == "s8-p" && ip' drop
+  acl s8 answers to-lport 2 'udp.src == 53' allow-related
+  verdict_is partial s1/p s8/p 'udp = 53'
+  verdict_is partial s1/p s8/p 'udp = 9'
+}
+
 @test "size gives the MTU of the path, and fails if the ICMP error is lost" {
   add 'switches.a.mtu = 8000' 'checks = [{ from = "a/a1", to = "b/b1", udp = 9, size = 8000 }]'
   run -0 kiln test
