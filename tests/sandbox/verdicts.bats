@@ -253,6 +253,15 @@ switches_in_a_row() {
   verdict_is partial s1/p s8/p 'udp = 9'
 }
 
+@test "a request that OVN exempts from a drop is followed through all lookups, and so is its reply" {
+  switches_in_a_row 12
+  acl s1 answers from-lport 2 'udp.src == 53' allow
+  acl s12 rest to-lport 1 'outport == "s12-p" && ip' drop
+  verdict_is partial s1/p s12/p 'udp = 53'
+  add 'routers.r1.ports.shortcut = { switch = "s12", networks = ["10.1.12.253/24"] }'
+  verdict_is partial s1/p s12/p 'udp = 53'
+}
+
 @test "size gives the MTU of the path, and fails if the ICMP error is lost" {
   add 'switches.a.mtu = 8000' 'checks = [{ from = "a/a1", to = "b/b1", udp = 9, size = 8000 }]'
   run -0 kiln test
