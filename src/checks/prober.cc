@@ -261,10 +261,11 @@ Result<> Prober::decide(std::span<Trial> trials, const std::function<void(std::s
 }
 
 /// Further repeats follow only if a packet met the limit of the datapath, or routers were still learning
-/// each other. The packets that they held back meanwhile can disturb one more repeat.
+/// each other. The packets that they held back meanwhile can disturb one more repeat. Each router on a path
+/// may need a repeat of its own, so one that follows a new MAC binding does not count towards the limit.
 Result<> Prober::repeat_lost(std::span<Trial> trials) {
   bool was_learning = false;
-  for (int repeat = 0; repeat < kMostRepeats; ++repeat) {
+  for (int repeat = 0, limit = kMostRepeats; repeat < limit; ++repeat) {
     std::vector<Attempt*> lost;
     for (Trial& trial : trials)
       for (Attempt& attempt : trial.attempts)
@@ -273,10 +274,15 @@ Result<> Prober::repeat_lost(std::span<Trial> trials) {
              trial.probe->exchange != Exchange::connection))
           lost.push_back(&attempt);
     KILN_TRY_ASSIGN(const bool is_too_long, testbed_.hit_recirculation_limit());
-    const bool has_learned = std::exchange(was_learning, hosts_.take_questions_between_routers());
-    if (lost.empty() || (repeat > 0 && !is_too_long && !was_learning && !has_learned)) break;
-    if (is_too_long) KILN_TRY(testbed_.split_paths(true));
+    const bool has_asked = hosts_.take_questions_between_routers();
+    if (lost.empty()) break;
     KILN_TRY(testbed_.settle());
+    // No host sees the ARP between two routers on one switch.
+    KILN_TRY_ASSIGN(const bool has_new_neighbours, testbed_.has_new_neighbours());
+    const bool has_learned = std::exchange(was_learning, has_asked || has_new_neighbours);
+    if (repeat > 0 && !is_too_long && !was_learning && !has_learned) break;
+    if (has_new_neighbours) ++limit;
+    if (is_too_long) KILN_TRY(testbed_.split_paths(true));
     KILN_TRY(testbed_.forget_flows());
     KILN_TRY(send(lost));
   }

@@ -391,6 +391,15 @@ Result<> Testbed::forget_neighbours(const std::set<Ip>& addresses) {
   return forget_flows();
 }
 
+Result<bool> Testbed::has_new_neighbours() {
+  KILN_TRY_ASSIGN(const auto rows,
+                  select_rows(*southbound_, "OVN_Southbound", {"MAC_Binding", {}, {"logical_port", "ip"}}));
+  const std::size_t before = seen_neighbours_.size();
+  for (const ovsdb::Row& row : rows)
+    seen_neighbours_.emplace(text_in(row, "logical_port"), text_in(row, "ip"));
+  return seen_neighbours_.size() > before;
+}
+
 bool Testbed::lacks_gateway(const Uuid& router) const {
   const auto is_lost = [&](const GatewayChange& change) {
     return change.router_uuid == router && change.to.empty();

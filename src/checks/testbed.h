@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/error.h"
@@ -78,6 +79,8 @@ class Testbed {
   Result<> forget_flows();
   /// Makes the routers resolve these addresses again.
   Result<> forget_neighbours(const std::set<Ip>& addresses);
+  /// True if a router has a MAC binding that no earlier call has seen. Call settle() first.
+  Result<bool> has_new_neighbours();
   /// Returns when ovn-controller has nothing left to do.
   Result<> settle();
   /// True if the datapath has dropped a packet for too many passes through connection tracking since the
@@ -133,6 +136,7 @@ class Testbed {
   Failover failover_;
   std::optional<Wire> wire_;
   std::set<std::string> to_bind_;  ///< the plugged ports that the chassis must bind
+  std::set<std::pair<std::string, std::string>> seen_neighbours_;  ///< a router port and an address
   int interfaces_ = 0;
   std::string loop_name_;  ///< of the loop interface in Open vSwitch
   std::string recirculation_drops_ = "0\n";

@@ -262,6 +262,16 @@ switches_in_a_row() {
   verdict_is partial s1/p s12/p 'udp = 53'
 }
 
+# bats test_tags=each-release
+@test "every router on a path resolves the next one before a loss counts" {
+  switches_in_a_row 10
+  add routers.r{1..10}'.options.dynamic_neigh_routers = "true"'
+  verdict_is allow s1/p s10/p 'tcp = 22'
+  sed -i "s/nexthop = '10.1.6.1'/nexthop = '10.1.6.2'/" "$file"
+  verdict_is deny s1/p s10/p 'tcp = 22'
+  shows "router r5 *gets no answer from the next hop"
+}
+
 @test "size gives the MTU of the path, and fails if the ICMP error is lost" {
   add 'switches.a.mtu = 8000' 'checks = [{ from = "a/a1", to = "b/b1", udp = 9, size = 8000 }]'
   run -0 kiln test
