@@ -21,14 +21,18 @@ bool has_dns_records(const Uuid& datapath, const Network& network) {
   return on != nullptr && !network.model().references(*on, "dns-records").empty();
 }
 
+bool may_pass_as_dns_answer(const Probe& probe) {
+  return probe.service.protocol == Protocol::udp && probe.header.source_port == kDnsPort;
+}
+
 std::size_t most_dns_lookups(const Probe& probe, const FirstHop& hop, const Forwarding& forwarding) {
   if (probe.service.protocol != Protocol::udp || !probe.is_unicast()) return 0;
   Course course = forwarding.follow(probe, hop, Packets::of_probe);
   if (probe.header.source_port != kDnsPort &&
       std::ranges::count(course.destinations, kDnsPort, &Via::port) == 0)
     return 0;
-  // A datagram from port 53 may pass the rule that should drop it, and then has a reply.
-  if (course.drop != nullptr && probe.header.source_port == kDnsPort)
+  // The course of a dropped request has no reply.
+  if (course.drop != nullptr && may_pass_as_dns_answer(probe))
     course = forwarding.follow(probe, hop, Packets::of_any_service);
   // The request may enter a switch by several ports, and the reply may pass other switches.
   const auto datapath_of = [](const network::Row* port) { return port->parent->uuid; };

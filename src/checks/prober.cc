@@ -18,6 +18,7 @@
 
 #include "base/error.h"
 #include "base/text.h"
+#include "checks/dns_responder.h"
 #include "checks/first_hop.h"
 #include "checks/rounds.h"
 #include "ovsdb/deadline.h"
@@ -271,7 +272,7 @@ Result<> Prober::repeat_lost(std::span<Trial> trials) {
       for (Attempt& attempt : trial.attempts)
         if (attempt.is_lost() && !attempt.is_explained && !attempt.is_undecided &&
             (trial.ways[attempt.first_hop].is_open || attempt.reached >= Reached::target ||
-             trial.probe->exchange != Exchange::connection))
+             trial.probe->exchange != Exchange::connection || may_pass_as_dns_answer(*trial.probe)))
           lost.push_back(&attempt);
     KILN_TRY_ASSIGN(const bool is_too_long, testbed_.hit_recirculation_limit());
     const bool has_asked = hosts_.take_questions_between_routers();

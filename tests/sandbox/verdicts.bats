@@ -258,6 +258,8 @@ switches_in_a_row() {
   acl s1 answers from-lport 2 'udp.src == 53' allow
   acl s12 rest to-lport 1 'outport == "s12-p" && ip' drop
   verdict_is partial s1/p s12/p 'udp = 53'
+  add routers.r{1..12}'.options.dynamic_neigh_routers = "true"'
+  verdict_is partial s1/p s12/p 'udp = 53'
   add 'routers.r1.ports.shortcut = { switch = "s12", networks = ["10.1.12.253/24"] }'
   verdict_is partial s1/p s12/p 'udp = 53'
 }
