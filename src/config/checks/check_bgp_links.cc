@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -130,6 +131,11 @@ class NumberedLinks {
     else if (!is_normal(Format::interface, IpInterface{*address, link->own.prefix_length}.text()))
       refuse("is the network or broadcast address of the link",
              "use the address of the router at the other end");
+    else if (address->v6 && link->own.prefix_length < 127 && link->own.network() == *address)
+      diags_
+          .warning("bgp-link-mismatch", peer.places.at("address"),
+                   "peer " + peer.address + " is the subnet-router anycast address of the link (RFC 4291)")
+          .help = "use the router's own address on the link";
   }
 
   void check_peer_asn(const BgpPeerSpec& peer) {
@@ -151,6 +157,23 @@ class NumberedLinks {
   std::vector<Address> taken_;
 };
 
+void check_peers_that_are_nodes(const Desired& desired, Diags& diags) {
+  std::map<std::string, const NodeSpec*> owners;
+  for (const auto& [name, node] : desired.nodes)
+    for (const auto& [interface, link] : node.bgp.links)
+      for (const std::string& own : link.addresses) owners.emplace(own.substr(0, own.find('/')), &node);
+  for (const NodeSpec* node : desired.nodes_in_file_order())
+    for (const auto& [interface, link] : node->bgp.links)
+      for (const BgpPeerSpec& peer : link.peers)
+        if (const auto owner = owners.find(peer.address);
+            owner != owners.end() && owner->second != node && owner->second->bgp.asn != peer.asn)
+          diags
+              .warning("bgp-link-mismatch", peer.places.at("address"),
+                       fmt::format("peer {} is also the address of {} on a BGP link", peer.address,
+                                   owner->second->name))
+              .help = "use the router's address, unless the links lead to different routers";
+}
+
 }  // namespace
 
 void check_bgp_links(const Desired& desired, Diags& diags) {
@@ -171,6 +194,7 @@ void check_bgp_links(const Desired& desired, Diags& diags) {
               .help = "give each node its own address, unless the links lead to different routers";
     }
   }
+  check_peers_that_are_nodes(desired, diags);
 }
 
 }  // namespace kiln::config
