@@ -41,12 +41,16 @@ std::string router_id(const NodeSpec& node) {
 /// (RTPROT_OVN, 84) get a preference above BGP's 100. Otherwise the same prefix from another gateway would
 /// replace them, and the node would stop advertising it.
 std::string bird_family(const BgpSpec& bgp, const AddressFamily& family) {
+  // After a quick change of sessions, BIRD 3.1 may leave a route in the kernel until its next scan, which is
+  // every 60 s by default. Nodes without a numbered link keep the text that their saved plans have.
+  const char* const scan = bgp.links.empty() ? "" : "scan time 2; ";
   std::string text = fmt::format(
-      "protocol kernel kernel{0} {{ vrf \"{1}\"; kernel table {2}; learn; merge paths yes; ipv{0} {{ import "
+      "protocol kernel kernel{0} {{ vrf \"{1}\"; kernel table {2}; {4}learn; merge paths yes; ipv{0} {{ "
+      "import "
       "filter {{ if krt_source = 84 then preference = 200; accept; }}; export "
       "where source = RTS_BGP; }}; }}\n"
       "filter export{0} {{ if source = RTS_INHERIT{3} then accept; reject; }}\n",
-      family.number, kVrf, *bgp.vrf, bgp.advertises("default") ? "" : " && net.len > 0");
+      family.number, kVrf, *bgp.vrf, bgp.advertises("default") ? "" : " && net.len > 0", scan);
   std::vector<std::string> networks = imported(bgp, family);
   for (std::string& network : networks)
     if (network != family.everything) network += '+';
