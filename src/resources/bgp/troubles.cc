@@ -1,6 +1,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/address.h"
+#include "base/text.h"
 #include "catalog/catalog.h"
 #include "resources/bgp/bgp.h"
 #include "resources/bgp/seen.h"
@@ -38,6 +40,9 @@ Trouble trouble_of(const NodeSpec& node, const BgpLink& link, const BgpSession& 
     trouble.passing = Passing::by_hand;
   } else if (link.is_numbered()) {
     trouble.mend += ", and that both ends agree on the addresses and AS numbers";
+    for (const BgpPeerSpec& peer : link.numbered_peers)
+      if (peer.asn && normal_words(session.peer) == peer.address)
+        trouble.mend += "; kiln expects the peer in AS " + std::to_string(*peer.asn);
   } else if (session.peer.empty()) {
     trouble.seen = "no peer has connected on " + link.interface + ", and " + node.name +
                    " does not know the peer's address";
@@ -50,8 +55,14 @@ Trouble trouble_of(const NodeSpec& node, const BgpLink& link, const BgpSession& 
 
 void judge_sessions(const NodeSpec& node, const BgpLink& link, const BgpSeen& bgp,
                     std::vector<Trouble>& troubles) {
+  // The plan adds a numbered peer that the daemon's file does not have yet.
+  const auto is_planned = [&](const BgpSession& session) {
+    return link.is_numbered() && session.state == "unknown" && !bgp.lines.empty() &&
+           !join(bgp.lines, " ").contains("neighbor " + session.peer + ' ');
+  };
   for (const BgpSession& session : bgp.all_of(link))
-    if (!session.is_established()) troubles.push_back(trouble_of(node, link, session));
+    if (!session.is_established() && !is_planned(session))
+      troubles.push_back(trouble_of(node, link, session));
 }
 
 /// What the southbound has of them.
