@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -20,6 +21,7 @@
 #include "resources/central/trace.h"
 #include "resources/host/mark.h"
 #include "resources/resources.h"
+#include "survey/bgp_warnings.h"
 #include "survey/doctor_other_software.h"
 #include "survey/doctor_parts.h"
 #include "survey/doctor_scale.h"
@@ -84,6 +86,32 @@ std::string differing_attributes(const RunInput& desired, const Facts& facts, Ra
     text += "; " + change.id.text() + " differs in " + names_in_short(paths);
   }
   return visible_text(text);
+}
+
+/// Nodes with the same figures share a phrase. `kiln status` lists each session.
+void judge_bgp(const Patient& patient, Examination& found) {
+  std::map<HostName, std::vector<BgpStatus>> sessions;
+  for (BgpStatus& link : bgp_of(patient.desired(), patient.facts())) {
+    const NodeSpec& node = patient.desired().nodes.at(link.node);
+    note_unknown(patient, link.node, VrfLook{*node.bgp.vrf}, found);
+    if (node.bgp.daemon != "none") note_unknown(patient, link.node, BgpLook{node.bgp.daemon}, found);
+    if (link.session.is_established() && link.vrf) sessions[node.name].push_back(std::move(link));
+  }
+  std::map<std::string, std::vector<HostName>> by_figures;
+  for (const auto& [node, links] : sessions) {
+    const resources::VrfSeen& vrf = *links.front().vrf;
+    const auto with_bfd =
+        std::ranges::count_if(links, [](const BgpStatus& link) { return link.session.bfd == "Up"; });
+    by_figures[fmt::format("{}{}, {} advertised, {} learned, {} by ECMP",
+                           count_of(links.size(), "session", "sessions"),
+                           with_bfd == 0 ? "" : fmt::format(", {} with BFD", with_bfd), vrf.advertised.size(),
+                           vrf.learned, vrf.multipath)]
+        .push_back(node);
+  }
+  for (const auto& [figures, nodes] : by_figures)
+    found.passed += fmt::format("; BGP is up on {} ({})", hosts_in_short(nodes), figures);
+  for (const Trouble& warning : bgp_warnings(patient.desired(), patient.facts()))
+    found.warn(warning.host, warning.seen, warning.mend);
 }
 
 }  // namespace
@@ -220,8 +248,9 @@ Checkup judge_all(const RunInput& desired, const Facts& facts, TimePoint now) {
   }
   if (std::optional<Examination> found = examine_overrides(patient))
     checkup.checks.push_back(std::move(*found));
-  if (std::optional<Examination> found = examine_provider_rows(desired, facts))
+  if (std::optional<Examination> found = examine_provider_rows(desired, facts)) {
     checkup.checks.push_back(std::move(*found));
+  }
   return checkup;
 }
 
@@ -326,16 +355,7 @@ void judge_works(const Patient& patient, Examination& found) {
     if (patient.facts().unknown(kCluster, health::northd_options_look()))
       found.unknown("OVN_Northbound", "the database cannot be read");
   }
-  for (const BgpStatus& link : bgp_of(patient.desired(), patient.facts())) {
-    const NodeSpec& node = patient.desired().nodes.at(link.node);
-    note_unknown(patient, link.node, VrfLook{*node.bgp.vrf}, found);
-    if (node.bgp.daemon != "none") note_unknown(patient, link.node, BgpLook{node.bgp.daemon}, found);
-    if (link.session.is_established() && link.vrf)
-      found.passed += fmt::format("; BGP of {} {} is up (since {}{}, {} advertised, {} learned, {} by ECMP)",
-                                  link.node, link.session.label(link.interface), link.session.since,
-                                  link.session.bfd.empty() ? "" : ", BFD " + link.session.bfd,
-                                  link.vrf->advertised.size(), link.vrf->learned, link.vrf->multipath);
-  }
+  judge_bgp(patient, found);
 }
 
 bool note_unknown(const Patient& patient, const HostName& host, const Look& look, Examination& found) {

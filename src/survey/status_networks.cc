@@ -1,4 +1,5 @@
 #include "survey/status_networks.h"
+#include "survey/bgp_warnings.h"
 
 #include <algorithm>
 #include <iterator>
@@ -88,6 +89,7 @@ NetworkStatus networks_of(const resources::Context& context, TimePoint now) {
   const std::vector<health::LiveVip> vips = health::live_vips(context, now);
   std::ranges::transform(vips, std::back_inserter(networks.vips), vip_status);
   std::ranges::move(health::vip_warnings(vips), std::back_inserter(networks.warnings));
+  std::ranges::move(bgp_warnings(context.desired, context.facts), std::back_inserter(networks.warnings));
   if (std::string unchecked = health::unchecked_vips(context, vips); !unchecked.empty())
     networks.unchecked.push_back(std::move(unchecked));
   return networks;

@@ -80,8 +80,8 @@ cut_off() {
 
 @test "doctor tells of the sessions, and import writes a file that changes nothing" {
   run kiln doctor "$file"
-  shows "BGP of n3 on eth2 is up*3 advertised, 2 learned, 2 by ECMP"
-  [[ $output != *"the next hop"* ]]
+  shows "BGP is up on n2 and n3 (2 sessions, 3 advertised, 2 learned, 2 by ECMP)"
+  [[ $output != *@(next hop|-brg)* ]]
   kiln import --ssh-known-hosts "$(lab path)/known_hosts" --ssh-identity "$(lab path)/key" \
     --host "$(address n1)" --host "$(address n2)" --host "$(address n3)" imported.toml
   grep -x 'asn = 4210000001' imported.toml
@@ -208,7 +208,7 @@ all_bfd_is_up() { [ "$(kiln status "$file" --json | grep -Ec '"bfd": ?"Up"')" = 
   run -0 apply
   eventually 60 all_bfd_is_up
   run kiln doctor "$file"
-  shows "BGP of n3 with 10.2.3.0 on eth3 is up"
+  shows "BGP is up on n2 and n3 (4 sessions, 4 with BFD,"
   [[ $output != *"the next hop"* ]]
 }
 

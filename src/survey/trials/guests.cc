@@ -1,10 +1,12 @@
 #include "survey/trials/guests.h"
 
 #include <map>
+#include <set>
 #include <utility>
 
 #include "base/number.h"
 #include "catalog/catalog.h"
+#include "model/bgp.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 
@@ -19,10 +21,14 @@ std::vector<Guest> guests_on(const resources::Context& context, const std::vecto
   std::map<const network::Row*, int> interfaces_of;
   for (const NodeSpec* node : nodes) {
     const auto* interfaces = context.facts.seen<RowsSeen>(node->name, resources::interfaces_look());
+    std::set<std::string> bgp_veths;
+    for (const BgpLink& link : bgp_links(context.desired.cluster.name, *node))
+      bgp_veths.insert(link.veth_peer);
     for (const auto& [name, uuid] : interfaces->names()) {
       const ovsdb::Row& row = interfaces->rows().at(uuid);
       const auto id = column(row, "external_ids").at("iface-id");
       const network::Row* port = id ? model.named(catalog::logical_switch_port(), *id) : nullptr;
+      if (bgp_veths.contains(std::string(name))) continue;
       if (port == nullptr || !port->flag("enabled") || !port->text("type").empty()) continue;
       Guest guest{node, name, &row, port, workloads[{node->name, name}]};
       if (guest.is_namespace())

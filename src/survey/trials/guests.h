@@ -25,7 +25,8 @@ struct Guest {
   std::string place() const { return interface + " on " + node->name; }
 };
 
-/// Leaves out disabled ports, and ports with several interfaces, which the check `iface-ids` reports.
+/// Leaves out the veths of BGP daemons, disabled ports, and ports with several interfaces, which the check
+/// `iface-ids` reports.
 std::vector<Guest> guests_on(const resources::Context& context, const std::vector<const NodeSpec*>& nodes);
 
 }  // namespace kiln::survey
