@@ -1,6 +1,7 @@
 #include "survey/trials/ipsec.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
 
 #include "base/ip.h"
@@ -14,13 +15,18 @@ namespace {
 /// The remote addresses of the tunnels that no policy covers.
 std::vector<std::string> unprotected_peers(const std::vector<health::TunnelSeen>& tunnels,
                                            const std::string& policies) {
+  std::set<Ip> hosts;  // ovs-monitor-ipsec adds policies for each peer
   std::vector<Prefix> covered;
   for (const std::string& line : split(policies, '\n'))
-    if (const auto prefix = Prefix::parse(line)) covered.push_back(*prefix);
+    if (const auto prefix = Prefix::parse(line); prefix && prefix->length == prefix->address.width())
+      hosts.insert(prefix->address);
+    else if (prefix)
+      covered.push_back(*prefix);
   std::vector<std::string> peers;
   for (const health::TunnelSeen& tunnel : tunnels)
     if (const auto ip = Ip::parse(tunnel.remote_ip);
-        ip && std::ranges::none_of(covered, [&](const Prefix& prefix) { return prefix.contains(*ip); }))
+        ip && !hosts.contains(*ip) &&
+        std::ranges::none_of(covered, [&](const Prefix& prefix) { return prefix.contains(*ip); }))
       peers.emplace_back(tunnel.remote_ip);
   return peers;
 }
