@@ -1,11 +1,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
+#include <vector>
 
 #include "base/address.h"
+#include "base/number.h"
+#include "base/text.h"
 #include "base/visible_text.h"
 #include "catalog/catalog.h"
 #include "health/live_network.h"
@@ -13,6 +16,7 @@
 #include "network/address_owners.h"
 #include "network/ports.h"
 #include "resources/nb/rows.h"
+#include "rows/map_keys.h"
 #include "survey/doctor_parts.h"
 
 // The check `overrides`: unmanaged rows that take traffic away from a managed router or switch. A row that
@@ -23,6 +27,46 @@ namespace {
 
 bool is_managed_row(const network::Row& row) {
   return row.manager() != network::Manager::other;
+}
+
+bool is_managed_guest(const network::Row& port) {
+  return is_managed_row(port) && port.flag("enabled") && port.column("up").as_bool() == true &&
+         port.text("type").empty();
+}
+
+/// A key of `options` (ovn-nb(5)) that can take traffic from a row.
+struct SteeringOption {
+  const char* key;
+  const char* effect;
+  bool (*applies)(const std::string& value) = [](const std::string& value) { return value != "false"; };
+};
+
+const std::map<const RowKind*, std::vector<SteeringOption>>& steering_options() {
+  static constexpr int kLeastIpv6Mtu = 1280;
+  static const std::map<const RowKind*, std::vector<SteeringOption>> kOptions = {
+      {&catalog::logical_router(),
+       {{"chassis", "makes it a gateway router, which runs only on that chassis"},
+        {"dnat_force_snat_ip", "changes the source of its DNAT traffic"},
+        {"lb_force_snat_ip", "changes the source of its load balancers' traffic"},
+        {"snat-ct-zone", "moves its SNAT connections to that conntrack zone"}}},
+      {&catalog::logical_router_port(),
+       {{"gateway_mtu", "refuses larger packets",
+         [](const std::string& value) {
+           return number_in<int>(value).value_or(kLeastIpv6Mtu) < kLeastIpv6Mtu;
+         }},
+        {"redirect-type", "sends its traffic to the gateway over the physical network",
+         [](const std::string& value) { return value == "bridged"; }},
+        {"requested-chassis", "binds it only on that chassis"},
+        {"reside-on-redirect-chassis", "routes its traffic only on the gateway chassis"},
+        {"route_table", "looks up the routes of its traffic in that table"}}},
+      {&catalog::nat(), {{"stateless", "turns off connection tracking for it"}}},
+      {&catalog::load_balancer(),
+       {{"hairpin_snat_ip", "changes the source with which a backend reaches itself"},
+        {"neighbor_responder", "stops routers from answering ARP requests for its VIPs",
+         [](const std::string& value) { return value == "none"; }},
+        {"skip_snat", "keeps the source of its traffic"},
+        {"template", "makes OVN read its VIPs as templates"}}}};
+  return kOptions;
 }
 
 class OverrideFinder {
@@ -40,14 +84,21 @@ class OverrideFinder {
                         {"allowed-ext-ips", "exempted-ext-ips", "match", "external-port-range"});
       find_restrictions(router, catalog::static_route(), {"route-table", "bfd"});
       find_load_balancers(router);
+      find_router_ports(router);
+      check_options(router);
+      for (const RowKind* kind : {&catalog::logical_router_port(), &catalog::nat()})
+        for (const network::Row& row : model_.children(router, *kind)) check_options(row);
     }
     for (const network::Row& on : model_.all(catalog::logical_switch())) {
       if (!is_managed_row(on)) continue;
       find_load_balancers(on);
+      find_localnets(on);
+      find_dns_records(on);
       for (const network::Row& qos : model_.children(on, catalog::qos()))
         if (!qos.column("bandwidth").empty())
           add(on, "qos_rules", qos, "limits the bandwidth of `" + qos.text("match") + '`');
     }
+    for (const network::Row& balancer : model_.all(catalog::load_balancer())) check_options(balancer);
     for (const network::Row& binding : model_.all(catalog::static_mac_binding())) check_binding(binding);
     return std::move(found_);
   }
@@ -75,6 +126,61 @@ class OverrideFinder {
                       "its `" + key + "` was set outside kiln, and limits the traffic that it applies to",
                       "clear that column, or add the key to the configuration" +
                           health::or_meant(fmt::format("{} {}", kind.table, row.uuid.text())));
+    }
+  }
+
+  /// The plan keeps the keys of other tools.
+  void check_options(const network::Row& row) {
+    if (!is_managed_row(row) || row.value("options").empty() || health::is_meant(*row.columns)) return;
+    const std::vector<std::string> own = split(rows::seen_note(*row.columns), ' ');
+    for (const auto& [key, effect, applies] : steering_options().at(row.kind)) {
+      const std::string& value = row.option(key);
+      if (value.empty() || !applies(value) || std::ranges::count(own, std::string("options:") + key) > 0 ||
+          (row.spec() != nullptr && !network::Row(*row.spec()).option(key).empty()))
+        continue;
+      const std::string where = fmt::format("{} {}", row.kind->table, row.uuid.text());
+      found_.warn(visible_text(health::provider_subject(row)),
+                  fmt::format("options:{}={} was set outside kiln, and {}", key, visible_text(value), effect),
+                  fmt::format("run `ovn-nbctl remove {} options {}`{}", where, key, health::or_meant(where)));
+    }
+  }
+
+  void find_router_ports(const network::Row& router) {
+    const auto ports = model_.children(router, catalog::logical_router_port());
+    for (const network::Row& port : ports) {
+      if (is_managed_row(port) || !port.flag("enabled")) continue;
+      for (const Prefix& added : network::networks_of(port))
+        for (const network::Row& other : ports)
+          for (const Prefix& network : network::networks_of(other))
+            if (is_managed_row(other) && network.includes(added))
+              add(router, "ports", port,
+                  fmt::format("`{}` ({}) takes traffic from the network {}", port.label(), added.text(),
+                              network.network().text()));
+    }
+  }
+
+  void find_localnets(const network::Row& on) {
+    const std::vector<const network::Row*>& localnets = model_.localnets_of(on);
+    // Without a managed guest, the switch may just be a handle for what others attach to it.
+    if (localnets.empty() ||
+        std::ranges::any_of(localnets, [](const network::Row* port) { return is_managed_row(*port); }) ||
+        std::ranges::none_of(model_.children(on, catalog::logical_switch_port()), is_managed_guest))
+      return;
+    add(on, "ports", *localnets.front(),
+        fmt::format("`{}` sends the traffic between its chassis to physnet {} instead of the tunnels",
+                    localnets.front()->label(), network::physnet_of(*localnets.front())));
+  }
+
+  void find_dns_records(const network::Row& on) {
+    const std::vector<const network::Row*> sets = model_.references(on, "dns-records");
+    for (const network::Row* set : sets) {
+      if (is_managed_row(*set)) continue;
+      for (const auto& [name, addresses] : set->map("records"))
+        for (const network::Row* other : sets)
+          if (const std::string& own = other->entry("records", name);
+              is_managed_row(*other) && !own.empty() && own != addresses)
+            add(on, "dns_records", *set,
+                fmt::format("has {} for {}, but a managed one has {}", addresses, name, own));
     }
   }
 
@@ -145,21 +251,20 @@ class OverrideFinder {
   }
 
   /// True for the address of a managed port behind one of the holder's routers.
-  bool is_guest_address(const network::Row& holder, const std::string& vip) const {
+  bool is_guest_address(const network::Row& holder, const std::string& vip) {
     const auto endpoint = Endpoint::parse(vip);
     if (!endpoint) return false;
-    const Ip ip = *Ip::parse(endpoint->address.text);
-    const auto is_it = [&](const network::Row& port) {
-      return is_managed_row(port) && port.flag("enabled") && port.column("up").as_bool() == true &&
-             port.text("type").empty() && std::ranges::count(network::ips_of(port), ip) > 0;
-    };
-    std::set<const network::Row*> routers;
-    for (const network::Link& link : model_.links_of(holder)) routers.insert(&link.router());
-    for (const network::Row* router : routers)
-      for (const network::Link& link : model_.links_of(*router))
-        if (link.on != &holder &&
-            std::ranges::any_of(model_.children(*link.on, catalog::logical_switch_port()), is_it))
-          return true;
+    if (!guest_switches_) {
+      guest_switches_.emplace();
+      for (const network::Row& port : model_.all(catalog::logical_switch_port()))
+        if (is_managed_guest(port))
+          for (const Ip& ip : network::ips_of(port)) guest_switches_->emplace(ip, port.parent);
+    }
+    const auto [first, end] = guest_switches_->equal_range(*Ip::parse(endpoint->address.text));
+    for (auto on = first; on != end; ++on)
+      for (const network::Link& link : model_.links_of(*on->second))
+        for (const network::Link& own : model_.links_of(holder))
+          if (on->second != &holder && &own.router() == &link.router()) return true;
     return false;
   }
 
@@ -187,6 +292,7 @@ class OverrideFinder {
   }
 
   const network::Model& model_;
+  std::optional<std::multimap<Ip, const network::Row*>> guest_switches_;  ///< built on first use
   Examination found_{"overrides", {}, {}};
 };
 
