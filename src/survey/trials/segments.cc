@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/address.h"
+#include "base/number.h"
 #include "catalog/catalog.h"
 #include "checks/routing_table.h"
 #include "health/live_network.h"
@@ -24,7 +25,7 @@ class SegmentFinder {
     const network::Row* dhcp = model_.reference(*guest.port, "dhcpv4-options");
     if (const auto router = dhcp == nullptr ? std::nullopt : Ip::parse(dhcp->option("router"));
         segment && router)
-      add_user(*segment, *guest.port->parent, guest.node->name, true, {*router});
+      add_user(*segment, *guest.port->parent, guest.node->name, true, {*router}, guest.mtu);
   }
 
   /// Call it after add_guest().
@@ -38,13 +39,14 @@ class SegmentFinder {
       Segment* const segment = segment_of(*link.on);
       if (segment == nullptr || !link.is_enabled() || (port != nullptr && port != link.router_port)) continue;
       segment->router_ports.insert(link.router_port->name());
+      const int mtu = number_in<int>(link.router_port->option("gateway_mtu")).value_or(0);
       std::set<Ip> hops;
       // Only static routes count: the table has a placeholder for the routes that BGP learns.
       for (const checks::RoutingTable::Entry& route : routes.entries())
         if (route.row != nullptr && route.port == link.router_port && route.next_hop)
           hops.insert(*route.next_hop);
       for (const std::string& chassis : gateway.candidates)
-        add_user(*segment, *link.on, chassis, gateway.active.value_or(chassis) == chassis, hops);
+        add_user(*segment, *link.on, chassis, gateway.active.value_or(chassis) == chassis, hops, mtu);
       if (const auto active = segment->users.find(gateway.active.value_or(""));
           active != segment->users.end())
         for (const Ip& hop : hops) active->second.active_ports[hop] = link.router_port;
@@ -52,7 +54,7 @@ class SegmentFinder {
         if (const auto node = node_of_port_.find(nat->text("logical-port"));
             node != node_of_port_.end() && !nat->text("external-mac").empty() &&
             routes.port_for(ip) == link.router_port)
-          add_user(*segment, *link.on, node->second, true, hops);
+          add_user(*segment, *link.on, node->second, true, hops, mtu);
       add_addresses(link, gateway.active.value_or(""), hops, *segment);
     }
   }
@@ -82,12 +84,12 @@ class SegmentFinder {
   }
 
   void add_user(Segment& segment, const network::Row& on, const HostName& host, bool is_active,
-                const std::set<Ip>& hops) {
+                const std::set<Ip>& hops, int mtu) {
     Segment::User& user = segment.users[host];
     if (!user.is_active) user.localnet = model_.localnets_of(on).front()->name();
     user.is_active = user.is_active || is_active;
     for (const Ip& hop : hops)
-      if (!inside_.contains({&segment, hop})) user.next_hops.insert(hop);
+      if (!inside_.contains({&segment, hop})) user.next_hops[hop] = std::max(user.next_hops[hop], mtu);
   }
 
   void add_addresses(const network::Link& link, const HostName& active, const std::set<Ip>& hops,

@@ -14,9 +14,9 @@ namespace kiln::survey {
 /// One VLAN of a physical network, and what OVN expects of it.
 struct Segment {
   struct User {
-    std::string localnet;    ///< the port by which the chassis reaches the segment
-    bool is_active = false;  ///< false for a standby gateway
-    std::set<Ip> next_hops = {};
+    std::string localnet;              ///< the port by which the chassis reaches the segment
+    bool is_active = false;            ///< false for a standby gateway
+    std::map<Ip, int> next_hops = {};  ///< with the MTU that OVN assumes on the way; 0 if it has none
     std::map<Ip, const network::Row*> active_ports = {};  ///< a router port on this chassis for each next hop
   };
 

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "health/live_network.h"
+#include "model/bgp.h"
 #include "model/silence.h"
 #include "network/ports.h"
 #include "resources/nb/rows.h"
@@ -25,6 +26,7 @@ namespace kiln::survey {
 namespace {
 
 constexpr int kUplinkCopies = 4;
+constexpr int kLargestProbe = 9216;
 constexpr std::size_t kMostOwnAddresses = 16;  // of one segment: each takes a broadcast
 
 RowsLook learned_neighbours_look() {
@@ -34,6 +36,7 @@ RowsLook learned_neighbours_look() {
 struct HopProbe {
   Injection at;
   bool is_active;
+  int large_bytes;
   const Answers* small;
   const Answers* large;
 };
@@ -70,18 +73,23 @@ class UplinkTrial {
       add_return_paths(probes);
     }
     router_exchanges_.run(input_.observe, found_);
+    std::vector<std::string> without_hops;
     for (const SegmentProbes& probes : all) {
-      if (probes.hops.empty())
-        found_.notes.push_back("no next hop of a static route was tested on " + probes.segment->text());
+      if (probes.hops.empty() && !probes.segment->physnet.starts_with(kBgpPrefix))
+        without_hops.push_back(probes.segment->text());
       for (const auto& [ip, senders] : probes.hops)
         judge_hop(*probes.segment, ip, senders,
                   probes.as_router.contains(ip) ? probes.as_router.at(ip) : nullptr);
       for (const auto& [ip, answers] : probes.own) judge_own_address(*probes.segment, ip, *answers);
     }
     return_paths_.judge(input_, found_);
-    found_.passed = fmt::format("{}; no other host claims {} of routers",
-                                count_of(hops, "next hop answers", "next hops answer"),
-                                count_of(addresses, "address", "addresses"));
+    if (!without_hops.empty())
+      found_.notes.push_back("no next hop of a static route was tested on " + names_in_short(without_hops));
+    std::vector<std::string> passed;
+    if (hops > 0) passed.push_back(count_of(hops, "next hop answers", "next hops answer"));
+    if (addresses > 0)
+      passed.push_back("no other host claims " + count_of(addresses, "address", "addresses") + " of routers");
+    found_.passed = join(passed, "; ");
     return {found_};
   }
 
@@ -125,9 +133,11 @@ class UplinkTrial {
                                          .size = size,
                                          .copies = copies});
       };
-      for (const Ip& hop : user.next_hops)
+      for (const auto& [hop, mtu] : user.next_hops) {
+        const int bytes = mtu > 0 ? std::min(mtu, kLargestProbe) : WorkloadSpec().mtu;
         probes.hops[hop].push_back(
-            {*at, user.is_active, resolve(hop, 0, kUplinkCopies), resolve(hop, large_bytes_, 1)});
+            {*at, user.is_active, bytes, resolve(hop, 0, kUplinkCopies), resolve(hop, bytes, 1)});
+      }
       if (user.is_active && probes.own.empty())
         for (const Ip& ip : sample_of_addresses(segment)) probes.own[ip] = resolve(ip, 0, 0);
     }
@@ -184,7 +194,7 @@ class UplinkTrial {
   }
 
   Mac sender_mac(const Segment& segment, const HostName& host, int size) const {
-    return probe_mac(fmt::format("{} {} {}", context_.node(host).address, segment.text(), size));
+    return probe_mac(fmt::format("{} {} {}", context_.node(host).address, segment.text(), size > 0));
   }
 
   /// A gateway may have moved since doctor began.
@@ -236,7 +246,7 @@ class UplinkTrial {
       else if (probe.small->count < kUplinkCopies)
         by_symptom["answers only some probes"].push_back(&probe);
       else if (probe.large->is_lost())
-        by_symptom[fmt::format("answers small probes, but none that needs an MTU of {},", large_bytes_)]
+        by_symptom[fmt::format("answers small probes, but none that needs an MTU of {},", probe.large_bytes)]
             .push_back(&probe);
       else
         answered.push_back(probe.at.host);
@@ -300,7 +310,6 @@ class UplinkTrial {
 
   const TrialInput& input_;
   const resources::Context& context_;
-  const int large_bytes_ = WorkloadSpec().mtu;
   Examination found_{"uplinks", {}, {}};
   Exchanges exchanges_;
   Exchanges router_exchanges_;
