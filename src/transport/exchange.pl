@@ -23,10 +23,11 @@ sub open_capture {
   my ($half, $byte, $equals, $return) = (0x28, 0x30, 0x15, 0x06);
   my @filter = (    # classic BPF
     [$half, 0, 0, 12],
-    [$equals, 0, 2, 0x0806], [$half, 0, 0, 20], [$equals, 8, 9, 2],      # an ARP reply
-    [$equals, 0, 2, 0x86dd], [$byte, 0, 0, 54], [$equals, 5, 6, 136],    # a neighbour advertisement
+    [$equals, 0, 2, 0x0806], [$half, 0, 0, 20], [$equals, 10, 11, 2],    # an ARP reply
+    [$equals, 0, 4, 0x86dd], [$byte, 0, 0, 54], [$equals, 7, 0, 136],    # a neighbour advertisement
+    [$half, 0, 0, 58], [$equals, 5, 6, 0x6b6e],                          # an IPv6 echo with kiln's identifier
     [$equals, 0, 5, 0x0800], [$half, 0, 0, 36], [$equals, 2, 0, 68],     # to a DHCP client
-    [$half, 0, 0, 38], [$equals, 0, 1, 0x6b6e],                          # an echo with kiln's identifier
+    [$half, 0, 0, 38], [$equals, 0, 1, 0x6b6e],                          # the same for IPv4
     [$return, 0, 0, 128], [$return, 0, 0, 0]);
   my $program = join '', map { pack 'SCCL', @$_ } @filter;
   setsockopt $socket, SOL_SOCKET, ATTACH_FILTER, pack 'S x![P] P', scalar @filter, $program or die "cannot filter packets: $!\n";
@@ -89,10 +90,14 @@ sub dropping_flow {
   my ($request) = @_;
   open my $trace, '-|', qw(ovs-appctl -T 5 ofproto/trace), $request->{bridge}, "in_port=$request->{in_port}", $request->{frame}
     or return '';
-  my ($flow, $is_dropped) = ('', 0);
+  my ($flow, $is_dropped, $is_for_controller) = ('', 0, 0);
   while (<$trace>) {
     $flow = "table $1: $2" if /^\s*(\d+)\. (.*)/;
-    $is_dropped = $1 eq 'drop' if /^Datapath actions: (.*)/;
+    # An ACL that logs (opcode 7) or rejects (22) also sends the packet to ovn-controller.
+    $is_for_controller = 1 if /^\s*controller\(userdata=00\.00\.00\.(?!07|16)/;
+    my ($actions) = /^Datapath actions: (.*)/ or next;
+    1 while $actions =~ s/\([^()]*\)//g;
+    $is_dropped = !$is_for_controller && $actions !~ /\b(\d+|recirc|clone|tnl_push|check_pkt_len)\b/;
   }
   return $is_dropped ? $flow : '';
 }

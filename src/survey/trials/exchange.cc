@@ -60,9 +60,10 @@ const Answers& Exchanges::ping(const Injection& at, const EchoRequest& request) 
                             .destination = request.target,
                             .source_port = kIdentifier,
                             .destination_port = kIdentifier};
+  const int bytes = request.target.width() / 8;
   return add(at, checks::encode(frame), 0, 1,
-             "(.{12}).{12}0800.{24}" +
-                 hexadecimal(to_bytes(request.target.value, 4) + to_bytes(request.source.value, 4)));
+             (request.target.v6 ? "(.{12}).{12}86dd.{16}" : "(.{12}).{12}0800.{24}") +
+                 hexadecimal(to_bytes(request.target.value, bytes) + to_bytes(request.source.value, bytes)));
 }
 
 const Answers& Exchanges::discover_dhcp(const Injection& at, Mac client) {

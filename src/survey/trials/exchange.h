@@ -34,7 +34,7 @@ struct NeighbourRequest {
   std::optional<Mac> frame_source = {};
 };
 
-/// IPv4 only. The MAC addresses of its Answers are those that the replies were sent to.
+/// The MAC addresses of its Answers are those that the replies were sent to.
 struct EchoRequest {
   Ip source;
   Ip target;

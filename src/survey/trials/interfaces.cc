@@ -25,13 +25,19 @@ constexpr int kGuestCopies = 8;
 /// address, for an address conflict.
 constexpr Ip kGuestProbeSource{false, 0xa9fe00fe};
 
+struct ServiceProbe {
+  std::string service;
+  const Answers* answers;
+  bool may_be_rerouted = false;
+};
+
 struct GuestProbes {
   const Guest* guest;
   Mac mac;
   Ip ip;
   const Answers* small = nullptr;
   const Answers* large = nullptr;
-  std::vector<std::pair<std::string, const Answers*>> services = {};
+  std::vector<ServiceProbe> services = {};
 };
 
 class InterfaceTrial {
@@ -42,17 +48,21 @@ class InterfaceTrial {
   std::vector<Examination> run() && {
     const std::vector<Guest> guests = guests_on(context_, input_.ready_chassis(found_));
     if (guests.empty()) return {};
+    namespaces_ = read_namespaces(input_, guests, found_);
     for (const Guest& guest : guests)
       if (is_connected(guest)) add_probes(guest);
     exchanges_.run(input_.observe, found_);
     for (const GuestProbes& probes : probes_)
       if (judge_services(probes)) judge_guest(probes);
-    judge_namespaces(input_, guests, found_);
-    for (auto& [note, places] : notes_)
+    judge_namespaces(context_, namespaces_, found_);
+    for (auto& [note, places] : notes_) {
+      places.erase(std::unique(places.begin(), places.end()), places.end());
       found_.notes.push_back(note + ": " + names_in_short(std::move(places)));
-    found_.passed = fmt::format("{} of {} answered; routers and DHCP servers answered {}", answering_guests_,
-                                count_of(guests.size(), "guest", "guests"),
-                                count_of(answered_requests_, "request", "requests"));
+    }
+    if (answering_guests_ + answered_requests_ > 0)
+      found_.passed = fmt::format("{} of {} answered; routers and DHCP servers answered {}",
+                                  answering_guests_, count_of(guests.size(), "guest", "guests"),
+                                  count_of(answered_requests_, "request", "requests"));
     return {found_};
   }
 
@@ -126,14 +136,7 @@ class InterfaceTrial {
         is_physical, probes);
     const Injection from_guest{guest.node->name, resources::kIntegrationBridge, ofport, "table",
                                guest.interface};
-    // ovn-controller answers DHCP and IPv6 itself, perhaps with a rate limit, so one request stands for a
-    // subnet on a node.
-    if (const std::optional<Ip> router = router_of(*guest.port->parent, probes.ip);
-        router && !is_physical && (!router->v6 || asked_once_.emplace(guest.node, guest.port->parent).second))
-      probes.services.emplace_back(
-          "the router " + router->text(),
-          &exchanges_.resolve(from_guest,
-                              {.target = *router, .source_mac = probes.mac, .source = probes.ip}));
+    if (!is_physical) ask_router(from_guest, probes);
     if (const network::Row* dhcp = model_.reference(*guest.port, "dhcpv4-options"))
       if (const auto subnet = Prefix::parse(dhcp->text("cidr"));
           subnet && subnet->contains(probes.ip) && asked_once_.emplace(guest.node, dhcp).second)
@@ -144,7 +147,7 @@ class InterfaceTrial {
   void ask_guest(const Injection& at, bool is_physical, GuestProbes& probes) {
     const Guest& guest = *probes.guest;
     NeighbourRequest request{.target = probes.ip, .source_mac = small_mac_, .copies = kGuestCopies};
-    if (!probes.ip.v6 && !guest.is_namespace()) request.source = kGuestProbeSource;
+    if (!probes.ip.v6 && !must_answer(probes)) request.source = kGuestProbeSource;
     if (is_physical) {
       // ARP replies to an unknown address would leave in a burst. OVN drops those to the guest's own.
       request.frame_source = std::exchange(request.source_mac, probes.mac);
@@ -160,11 +163,23 @@ class InterfaceTrial {
     probes.large = &exchanges_.resolve(at, request);
   }
 
-  std::optional<Ip> router_of(const network::Row& on, const Ip& ip) const {
-    for (const network::Link& link : model_.links_of(on))
-      for (const Prefix& network : network::networks_of(*link.router_port))
-        if (link.is_enabled() && network.contains(ip) && network.address != ip) return network.address;
-    return std::nullopt;
+  /// The switch answers for the router's address, so only a ping shows that the router works on this node.
+  void ask_router(const Injection& from_guest, GuestProbes& probes) {
+    for (const network::Link& link : model_.links_of(*probes.guest->port->parent))
+      for (const Prefix& network : network::networks_of(*link.router_port)) {
+        const Ip& router = network.address;
+        if (!link.is_enabled() || !network.contains(probes.ip) || router == probes.ip) continue;
+        const bool is_first = asked_once_.emplace(probes.guest->node, link.router_port).second;
+        const std::string name = "the router " + router.text();
+        if (is_first || !router.v6)
+          probes.services.emplace_back(
+              name, &exchanges_.resolve(from_guest,
+                                        {.target = router, .source_mac = probes.mac, .source = probes.ip}));
+        if (const auto mac = parse_mac(network::mac_of(*link.router_port)); mac && is_first)
+          probes.services.emplace_back(
+              name, &exchanges_.ping(from_guest, {probes.ip, router, probes.mac, *mac}), true);
+        return;
+      }
   }
 
   /// Each search takes a round trip, so only the first losses get one.
@@ -172,12 +187,12 @@ class InterfaceTrial {
     constexpr std::size_t kMostSearches = 10;
     if (found_.findings.size() >= kMostSearches) return "";
     return input_.possible_causes(
-        {{guest.node->name, obstacles_look({"link=" + guest.interface, "mirror=" + guest.interface})}});
+        {{guest.node->name, obstacles_look({"link=" + guest.interface, "ovs_port=" + guest.interface})}});
   }
 
   bool judge_services(const GuestProbes& probes) {
     const Guest& guest = *probes.guest;
-    for (const auto& [service, answers] : probes.services) {
+    for (const auto& [service, answers, may_be_rerouted] : probes.services) {
       if (answers->count > 0) ++answered_requests_;
       if (!answers->is_lost()) continue;
       const std::string& flow = answers->dropping_flow;
@@ -185,6 +200,10 @@ class InterfaceTrial {
       if (flow == "?" ||
           (flow.contains("cookie 0x") && !flow.starts_with("table 0:") && !flow.starts_with("table 65:"))) {
         notes_["a logical flow, such as an ACL, drops requests to " + service].push_back(guest.place());
+        continue;
+      }
+      if (flow.empty() && may_be_rerouted) {
+        notes_[service + " answers no ping, although br-int forwards it"].push_back(guest.place());
         continue;
       }
       const bool has_link = probes.small->count > 0;
@@ -204,8 +223,24 @@ class InterfaceTrial {
   /// kiln does not know whether any other guest has booted.
   bool must_answer(const GuestProbes& probes) const {
     const Guest& guest = *probes.guest;
-    return guest.is_namespace() &&
-           (guest.workload->dhcp || namespace_has(context_.facts, *guest.workload, probes.ip));
+    const auto inside = namespaces_.find(&guest);
+    return (guest.is_namespace() && guest.workload->dhcp) ||
+           (inside != namespaces_.end() && inside->second.has_address(probes.ip));
+  }
+
+  /// The plan reports a workload's missing address.
+  void judge_silent_guest(const GuestProbes& probes) {
+    const Guest& guest = *probes.guest;
+    const auto inside = namespaces_.find(&guest);
+    const auto has_it = [&](const Ip& ip) { return inside->second.has_address(ip); };
+    if (inside == namespaces_.end() || guest.is_namespace() ||
+        std::ranges::any_of(network::ips_of(*guest.port), has_it))
+      notes_["guests that do not answer for the address of their port"].push_back(guest.place() + " (" +
+                                                                                  probes.ip.text() + ')');
+    else
+      found_.warn(guest.subject(),
+                  inside->second.text() + " does not have the address " + probes.ip.text() + " of its port",
+                  "configure that address or a DHCP client in the namespace " + inside->second.name);
   }
 
   void judge_guest(const GuestProbes& probes) {
@@ -216,8 +251,7 @@ class InterfaceTrial {
     const char* const fix = "check the address, the MTU and the filters on both sides of that interface";
     const std::vector<std::string> entries = network::address_entries(*guest.port);
     if (answers.count == 0 && !must_answer(probes))
-      notes_["guests that do not answer for the address of their port"].push_back(guest.place() + " (" +
-                                                                                  probes.ip.text() + ')');
+      judge_silent_guest(probes);
     else if (answers.count == 0)
       found_.fail(guest.subject(),
                   who + " does not answer for its address " + probes.ip.text() + causes(guest), fix);
@@ -243,8 +277,11 @@ class InterfaceTrial {
   const Mac small_mac_ = probe_mac("small");
   const Mac large_mac_ = probe_mac("large");
   Examination found_{"interfaces", {}, {}};
+  GuestNamespaces namespaces_;
   Exchanges exchanges_;
   std::vector<GuestProbes> probes_;
+  /// ovn-controller answers DHCP and IPv6 itself, perhaps with a rate limit, so one request stands for a
+  /// subnet on a node.
   std::set<std::pair<const NodeSpec*, const network::Row*>> asked_once_;
   std::map<std::string, std::vector<std::string>> notes_;  ///< the interfaces that each applies to
   std::size_t answering_guests_ = 0;

@@ -4,6 +4,9 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
+#include <set>
+#include <utility>
 
 #include "base/text.h"
 #include "catalog/catalog.h"
@@ -16,18 +19,26 @@
 namespace kiln::survey {
 namespace {
 
-struct GuestNamespace {
-  const Guest* guest;
-  std::string name;
-  std::string link;
+Probe namespace_probe(const GuestNamespace& inside) {
+  return {inside.guest->node->name, TrialLook{"namespace", {inside.name, inside.link}}};
+}
 
-  Probe probe() const { return {guest->node->name, TrialLook{"namespace", {name, link}}}; }
-  std::string text() const {
-    return guest->is_namespace() ? "workload " + name : "the guest at " + guest->place();
+/// Each search reads all ports of a switch, and its guests ask for the same few addresses.
+class MacCache {
+ public:
+  explicit MacCache(const network::Model& model) : model_(model) {}
+
+  std::optional<Mac> at(const network::Row& on, const Ip& ip) {
+    const auto [entry, is_new] = macs_.try_emplace({&on, ip});
+    if (is_new) entry->second = network::mac_for(model_, on, ip);
+    return entry->second;
   }
+
+ private:
+  const network::Model& model_;
+  std::map<std::pair<const network::Row*, Ip>, std::optional<Mac>> macs_;
 };
 
-/// Those of workloads, and of other guests whose veth leads into a named namespace.
 std::vector<GuestNamespace> find_namespaces(const TrialInput& input, const std::vector<Guest>& guests,
                                             Examination& found) {
   std::vector<GuestNamespace> namespaces;
@@ -48,8 +59,8 @@ std::vector<GuestNamespace> find_namespaces(const TrialInput& input, const std::
   return namespaces;
 }
 
-void judge_default_routes(const Facts& facts, const Guest& guest, const std::vector<std::string>& lines,
-                          Examination& found) {
+void judge_default_routes(const GuestNamespace& inside, Examination& found) {
+  const Guest& guest = *inside.guest;
   const WorkloadSpec& workload = *guest.workload;
   std::vector<std::string> gateways = workload.other_gateways;
   gateways.insert(gateways.begin(), workload.gateway);
@@ -60,9 +71,9 @@ void judge_default_routes(const Facts& facts, const Guest& guest, const std::vec
     const auto at = static_cast<std::size_t>(gateway - gateways.begin());
     const auto address =
         gateway == gateways.end() || at >= ips.size() ? std::nullopt : Prefix::parse(ips[at]);
-    if (!address || !namespace_has(facts, workload, address->address)) continue;
+    if (!address || !inside.has_address(address->address)) continue;
     // A router advertisement names the router by its link-local address.
-    if (std::ranges::none_of(lines, [&](const std::string& line) {
+    if (std::ranges::none_of(inside.lines, [&](const std::string& line) {
           return line == "gateway " + *gateway || (v6 && line.starts_with("gateway fe80:"));
         }))
       found.fail(guest.subject(),
@@ -72,13 +83,27 @@ void judge_default_routes(const Facts& facts, const Guest& guest, const std::vec
   }
 }
 
+/// A guest may do without a default route, unless NAT makes it reachable from outside.
+void judge_unmanaged_routes(const network::Model& model, const GuestNamespace& inside, Examination& found) {
+  const std::vector<network::Link>& links = model.links_of(*inside.guest->port->parent);
+  if (links.empty() || join(inside.lines, "\n").contains("gateway ")) return;
+  for (const network::Link& link : links)
+    for (const auto& [outside, nat] : model.nat_of(link.router()))
+      if (const auto ip = Ip::parse(nat->text("logical-ip"));
+          ip && nat->text("type") != "snat" && inside.has_address(*ip))
+        return found.warn(inside.guest->subject(),
+                          inside.text() + " has no default route, so it cannot answer at " + outside.text(),
+                          "give the guest a default route through its router");
+  found.notes.push_back(inside.text() + " has no default route");
+}
+
 /// A route or a netmask that keeps the packets for another subnet of its router from that router.
-void judge_route(const network::Model& model, const GuestNamespace& inside,
+void judge_route(const network::Model& model, MacCache& macs, const GuestNamespace& inside,
                  const std::vector<std::string>& words, Examination& found) {
   const auto route = Prefix::parse(words[1]);
   const auto via = Ip::parse(words[2]);
   const network::Row& on = *inside.guest->port->parent;
-  if (!route || words[3] != inside.link || (via && network::mac_for(model, on, *via))) return;
+  if (!route || words[3] != inside.link || (via && macs.at(on, *via))) return;
   const auto warn = [&](const std::string& text) {
     found.warn(inside.guest->subject(), inside.text() + text,
                fmt::format("correct its netmask or route; `ip -n {} route` on {} shows it", inside.name,
@@ -106,7 +131,36 @@ void judge_route(const network::Model& model, const GuestNamespace& inside,
                       " is behind its router");
 }
 
-void judge_namespace_line(const resources::Context& context, const GuestNamespace& inside,
+/// A link that does not lead to OVN, such as a bridge for containers, has the subnet of an overlay switch.
+void judge_other_link(const network::Model& model, const GuestNamespace& inside,
+                      const std::vector<std::string>& words, Examination& found) {
+  const auto route = Prefix::parse(words[1]);
+  if (!route || words[2] != "link" || inside.plugged_links.contains(words[3])) return;
+  for (const network::Link& own : model.links_of(*inside.guest->port->parent))
+    for (const network::Link& other : model.links_of(own.router()))
+      for (const Prefix& subnet : network::networks_of(*other.router_port))
+        if (other.is_enabled() && model.localnets_of(*other.on).empty() &&
+            (subnet.includes(*route) || (other.on != own.on && route->includes(subnet))))
+          return found.warn(inside.guest->subject(),
+                            fmt::format("{} sends {} to its link {}, but {} is a network of its router",
+                                        inside.text(), words[1], words[3], subnet.network().text()),
+                            "give that link another network");
+}
+
+/// The ports whose groups admit TCP to some ports.
+std::set<const network::Row*> tcp_servers(const network::Model& model) {
+  std::set<const network::Row*> servers;
+  const auto admits_tcp = [](const network::Row& acl) {
+    return acl.text("direction") == "to-lport" && acl.text("action").starts_with("allow") &&
+           acl.text("match").contains("tcp.dst");
+  };
+  for (const network::Row& group : model.all(catalog::port_group()))
+    if (std::ranges::any_of(model.children(group, catalog::acl()), admits_tcp))
+      for (const network::Row* port : model.references(group, "ports")) servers.insert(port);
+  return servers;
+}
+
+void judge_namespace_line(const resources::Context& context, MacCache& macs, const GuestNamespace& inside,
                           const std::string& line, Examination& found) {
   const Guest& guest = *inside.guest;
   const std::vector<std::string> words = split(line, ' ');
@@ -128,12 +182,13 @@ void judge_namespace_line(const resources::Context& context, const GuestNamespac
   if (line.starts_with("filter "))
     found.notes.push_back(inside.text() + " has its own nftables rule `" + line.substr(line.find(' ') + 1) +
                           '`');
-  if (words.size() == 4 && words[0] == "route")
-    judge_route(resources::live_model(context), inside, words, found);
+  if (words.size() == 4 && words[0] == "route") {
+    judge_route(resources::live_model(context), macs, inside, words, found);
+    judge_other_link(resources::live_model(context), inside, words, found);
+  }
   if (words.size() != 3 || words[0] != "neighbour") return;
   if (const auto ip = Ip::parse(words[1]))
-    if (const auto mac = network::mac_for(resources::live_model(context), *guest.port->parent, *ip);
-        mac && mac != parse_mac(words[2]))
+    if (const auto mac = macs.at(*guest.port->parent, *ip); mac && mac != parse_mac(words[2]))
       found.fail(guest.subject(),
                  fmt::format("{} has the permanent neighbour entry {} for {}, whose MAC address is {}",
                              inside.text(), words[2], words[1], mac_text(*mac)),
@@ -142,30 +197,53 @@ void judge_namespace_line(const resources::Context& context, const GuestNamespac
 
 }  // namespace
 
-bool namespace_has(const Facts& facts, const WorkloadSpec& workload, const Ip& address) {
-  const auto* seen = facts.seen<NamespaceSeen>(workload.node, NamespaceLook{workload.name});
-  if (seen == nullptr) return false;
-  for (const LinkSeen& link : seen->links)
-    for (const std::string& text : link.addresses)
-      if (const auto prefix = Prefix::parse(text); prefix && prefix->address == address) return true;
-  return false;
+bool GuestNamespace::has_address(const Ip& address) const {
+  return std::ranges::count(lines, "address " + address.text()) > 0;
 }
 
-void judge_namespaces(const TrialInput& input, const std::vector<Guest>& guests, Examination& found) {
-  const std::vector<GuestNamespace> namespaces = find_namespaces(input, guests, found);
+std::string GuestNamespace::text() const {
+  return guest->is_namespace() ? "workload " + name : "the guest at " + guest->place();
+}
+
+GuestNamespaces read_namespaces(const TrialInput& input, const std::vector<Guest>& guests,
+                                Examination& found) {
+  std::vector<GuestNamespace> all = find_namespaces(input, guests, found);
   std::vector<Probe> probes;
-  for (const GuestNamespace& inside : namespaces) probes.push_back(inside.probe());
-  const Facts facts = input.observe(probes);
-  const network::Model& model = resources::live_model(input.patient.context);
-  for (const GuestNamespace& inside : namespaces) {
-    const auto lines = answer_lines(facts, inside.probe(), found);
-    if (!lines) continue;
-    if (inside.guest->is_namespace())
-      judge_default_routes(input.patient.facts(), *inside.guest, *lines, found);
-    else if (!model.links_of(*inside.guest->port->parent).empty() && !join(*lines, "\n").contains("gateway "))
-      found.notes.push_back(inside.text() + " has no default route");
-    for (const std::string& line : *lines) judge_namespace_line(input.patient.context, inside, line, found);
+  std::map<std::pair<const NodeSpec*, std::string>, std::set<std::string>> links;
+  for (const GuestNamespace& inside : all) {
+    probes.push_back(namespace_probe(inside));
+    links[{inside.guest->node, inside.name}].insert(inside.link);
   }
+  const Facts facts = input.observe(probes);
+  GuestNamespaces namespaces;
+  for (GuestNamespace& inside : all)
+    if (auto lines = answer_lines(facts, namespace_probe(inside), found)) {
+      inside.lines = std::move(*lines);
+      inside.plugged_links = links[{inside.guest->node, inside.name}];
+      namespaces.emplace(inside.guest, inside);
+    }
+  return namespaces;
+}
+
+void judge_namespaces(const resources::Context& context, const GuestNamespaces& namespaces,
+                      Examination& found) {
+  const network::Model& model = resources::live_model(context);
+  MacCache macs(model);
+  const std::set<const network::Row*> servers =
+      namespaces.empty() ? std::set<const network::Row*>() : tcp_servers(model);
+  std::vector<std::string> without_server;
+  for (const auto& [guest, inside] : namespaces) {
+    if (servers.contains(guest->port) && !join(inside.lines, "\n").contains("listens "))
+      without_server.push_back(guest->place());
+    if (guest->is_namespace())
+      judge_default_routes(inside, found);
+    else
+      judge_unmanaged_routes(model, inside, found);
+    for (const std::string& line : inside.lines) judge_namespace_line(context, macs, inside, line, found);
+  }
+  if (!without_server.empty())
+    found.notes.push_back("guests whose groups admit TCP, but in which no server listens: " +
+                          names_in_short(without_server));
 }
 
 }  // namespace kiln::survey

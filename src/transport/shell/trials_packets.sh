@@ -21,7 +21,8 @@ try_tunnel_receive() {
 }
 
 # try_obstacles WHAT…   prints the settings of this host that may explain a loss, one a line. WHAT is link=NAME,
-# mirror=PORT, fdb=BRIDGE, bridge=NAME, filter=PATTERN or peer=ADDRESS,MAC,LINK.
+# ovs_port=NAME, fdb=BRIDGE, bridge=NAME, filter=PATTERN, port=NUMBER,UNIT,
+# path=ADDRESS,SOURCE or peer=ADDRESS,MAC,LINK.
 try_obstacles() {
   for what; do "obstacles_of_${what%%=*}" "${what#*=}" 2>/dev/null; done | cut -c 1-200
 }
@@ -40,9 +41,13 @@ obstacles_of_link() {
     / hook / { gsub(/[",]/, ""); if (index($0, " " link " ")) print "the nftables table `netdev " table "` filters " link }'
 }
 
-obstacles_of_mirror() {
+obstacles_of_ovs_port() {
   port=$(ovs-vsctl -t 2 get Port "$1" _uuid) || return
   [ -z "$(ovs-vsctl -t 2 find Mirror "output_port=$port")" ] || echo "$1 is the output port of a mirror"
+  [ "$(ovs-vsctl -t 2 get Port "$1" qos)" = '[]' ] || echo "port $1 has a QoS row"
+  for column in ingress_policing_rate ingress_policing_kpkts_rate; do
+    case $(ovs-vsctl -t 2 get Interface "$1" "$column") in '' | 0) ;; *) echo "interface $1 has $column set" ;; esac
+  done
 }
 
 obstacles_of_fdb() {
@@ -56,6 +61,7 @@ obstacles_of_bridge() {
   obstacles_of_fdb "$1"
   ovs-vsctl -t 2 list-ifaces "$1" | head -n 16 | while read -r port; do
     case $port in patch-*) columns='protected tag trunks' ;; *) columns='protected trunks' && obstacles_of_link "$port" ;; esac
+    obstacles_of_ovs_port "$port"
     for column in $columns; do
       value=$(ovs-vsctl -t 2 get Port "$port" "$column")
       case $value in '' | false | '[]') ;; *) echo "port $port has $column=$value" ;; esac
@@ -78,6 +84,36 @@ obstacles_of_filter() {
     }'
   obstacles_of_routing
   tc qdisc show | grep -E '^qdisc (netem|tbf|blackhole) ' | head -n 2 | sed 's/^/the host has the /'
+}
+
+obstacles_of_port() {
+  ss -Hltnp "sport = :${1%,*}" | grep -v "pid=$(systemctl show -P MainPID "${1#*,}")," |
+    sed -n 's/.*(("\([^"]*\)",pid=\([0-9]*\).*/\1 (pid \2) listens on that port/p'
+}
+
+obstacles_of_path() {
+  route=$(ip -o route get "${1%,*}" 2>&1) || { echo "no usable route leads to ${1%,*} (${route#*: })" && return; }
+  case $route in local* | *" src ${1#*,} "*) ;; *) echo "the route is ${route%% uid *}" ;; esac
+  link=${route#* dev }
+  link=${link%% *}
+  obstacles_of_link "$link"
+  read -r mtu <"/sys/class/net/$link/mtu" || return
+  case $1 in *:*) size=$((mtu - 48)) ;; *) size=$((mtu - 28)) ;; esac
+  if [ "$link" != lo ] && ping -n -c 1 -W 1 "${1%,*}" && ! ping -n -c 2 -i 0.2 -W 1 -M 'do' -s "$size" "${1%,*}"; then
+    echo "${1%,*} answers small pings, but none of $mtu bytes, so an MTU on the way is too small" >&3
+  fi 3>&1 >/dev/null
+}
+
+obstacles_of_kernel() {
+  ip -o xfrm policy list | tr -s '\\\t ' ' ' | awk '/ action block | tmpl / && count++ < 2 { print "the host has the IPsec policy", $0 }'
+  # Listing the rules would otherwise load the modules.
+  [ -z "$(cat /proc/net/ip_tables_names)" ] || iptables-legacy-save |
+    awk '/ (DROP|REJECT)/ && count++ < 2 { print "iptables-legacy has `" $0 "`" }'
+  cat /proc/sys/net/ipv4/ip_local_port_range /proc/sys/net/ipv4/ip_local_reserved_ports | awk -F '[\t,]' '
+    NR == 1 { first = $1; last = $2; free = last - first + 1 }
+    NR == 2 { for (i = 1; i <= NF; i++) { to = split($i, range, "-"); for (port = range[1]; port <= range[to]; port++) free -= port >= first && port <= last } }
+    END { if (free < 100) print "net.ipv4.ip_local_port_range and ip_local_reserved_ports leave " free " ports for connections" }'
+  grep -H '^[3-8]' /proc/sys/net/ipv4/conf/*/arp_ignore | sed -n '1s/:/ is /p'
 }
 
 obstacles_of_peer() {
@@ -108,25 +144,33 @@ try_veth_peers() {
 
 # try_namespace NAME LINK   the settings of a guest's namespace that its packets depend on:
 #
+#     address ADDRESS          on any link
 #     gateway ADDRESS          of a default route
 #     neighbour ADDRESS MAC    a permanent entry
 #     blocked TEXT             a route or a filter that drops packets
 #     route PREFIX VIA LINK    any other IPv4 route; VIA is an address or `link`
 #     filter RULE              the first nftables rule that drops
+#     listens PORT             a TCP server that is not on the loopback
 #     offload                  the link leaves checksums to hardware
 try_namespace() {
   [ -e "/run/netns/$1" ] || return 44
   # shellcheck disable=SC2016 # for the shell in the namespace
   settings=$(ip netns exec "$1" sh -c 'ip route show table all && ip neighbour show dev "$0" nud permanent || exit
-    { ethtool -k "$0"; tc qdisc show dev "$0"; ip -o link show dev "$0"; ip rule; nft -s list ruleset; } 2>/dev/null; true' "$2") || return
+    { ethtool -k "$0"; tc qdisc show dev "$0"; ip -o link show dev "$0"; ip rule; nft -s list ruleset; ss -Hltn
+      tc filter show dev "$0" ingress; tc filter show dev "$0" egress
+      cd /proc/sys/net/ipv4/conf && grep -H "^[3-8]" all/arp_ignore "$0/arp_ignore"; } 2>/dev/null; true' "$2") || return
   printf '%s\n' "$settings" | awk '
+    $1 == "local" && / table local / { print "address", $2 }
     /^default|^\tnexthop/ { for (i = 1; i < NF; i++) if ($i == "via") print "gateway", $(i + 1) }
     /^(blackhole|prohibit|unreachable) / && !/ proto (kernel|dhcp|ra)/ { print "blocked the route `" $1, $2 "`" }
     /^[0-9][0-9./]* / && !/ table | proto dhcp/ { print "route", $1, $2 == "via" ? $3 : "link", $2 == "via" ? $5 : $3 }
     /^[0-9]+: .*NOARP/ { print "blocked ARP turned off" }
     /^[0-9]+:\t.*(blackhole|prohibit|unreachable)/ { $1 = $1; print "blocked the routing rule `" $0 "`" }
     /^\t\t.*(drop|reject)/ && !filters++ { $1 = $1; print "filter", $0 }
-    /^qdisc (netem|blackhole) / { print "blocked the " $0 }
+    /^qdisc (netem|blackhole|tbf) / { print "blocked the " $0 }
+    /action order.* drop/ && !tc++ { print "blocked a tc filter that drops" }
+    /arp_ignore:/ { print "blocked arp_ignore=" substr($0, length($0)) }
+    $1 == "LISTEN" && $4 !~ /^(127[.]|.::1.)/ { sub(/.*:/, "", $4); print "listens", $4 }
     / PERMANENT/ { print "neighbour", $1, $3 }
     /^tx-checksumming: on/ { print "offload" }'
 }
