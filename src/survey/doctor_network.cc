@@ -8,6 +8,7 @@
 #include "health/works_parts.h"
 #include "resources/ovs/bridge_ports.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/workload_unit.h"
 #include "survey/doctor_parts.h"
 
 // Checks of `kiln doctor`: logical ports on the hosts, and the tunnels between them.
@@ -29,6 +30,20 @@ bool migrates(const Patient& patient, const std::string& port) {
   return requested && requested->find(',') != std::string::npos;
 }
 
+void judge_nameless_interface(const Patient& patient, const HostName& host, const ovsdb::Row& interface,
+                              Examination& found) {
+  const std::string& name = text_in(interface, "name");
+  const auto* seen = patient.facts().seen<HostSeen>(host, HostLook{});
+  if (seen == nullptr || !text_in(interface, "type").empty() || health::is_meant(interface) ||
+      column(interface, "external_ids").at("mirror-id"))
+    return;
+  if (const LinkSeen* link = seen->find_link(name); link != nullptr && link->up && link->carrier)
+    found.warn(host, name + " is on br-int, but has no iface-id, so it has no network",
+               fmt::format("run `ovs-vsctl set Interface {} external_ids:iface-id=PORT` on that node; if it "
+                           "is no guest, set `external_ids:{}=true` instead",
+                           name, kMeantKey));
+}
+
 void judge_missing_ports(const Patient& patient, const HostName& host, const RowsSeen& interfaces,
                          Examination& found) {
   const auto* ports = patient.facts().seen<RowsSeen>(kCluster, port_options_look());
@@ -45,7 +60,11 @@ void judge_missing_ports(const Patient& patient, const HostName& host, const Row
               "it is the iface-id of {} on {}, but it is a virtual port, so the interface has no network",
               name, host),
           "if it is a port of the API, set its device_id; otherwise give the interface another port");
-    if (id.empty() || ports->names().contains(id) || ignored.contains(std::string(name))) continue;
+    if (ports->names().contains(id) || ignored.contains(std::string(name))) continue;
+    if (id.empty()) {
+      judge_nameless_interface(patient, host, interfaces.rows().at(uuid), found);
+      continue;
+    }
     found.warn("port " + id,
                fmt::format("it is the iface-id of {} on {}, but no logical switch port has this name, so the "
                            "interface has no network",
@@ -67,7 +86,7 @@ Largest largest(const Patient& patient) {
     int mtu = workload.mtu;
     if (const auto* seen = patient.facts().seen<NamespaceSeen>(workload.node, NamespaceLook{name}))
       for (const LinkSeen& link : seen->links)
-        if (link.name != "lo" && link.up) mtu = std::max(mtu, link.mtu);
+        if (link.name == resources::inner_link(workload) && link.up) mtu = std::max(mtu, link.mtu);
     if (mtu > most.mtu) most = {mtu, name};
   }
   return most;

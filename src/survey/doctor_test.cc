@@ -698,6 +698,13 @@ TEST(DoctorMtu, of_a_link_that_is_down_tells_nothing) {
   EXPECT_EQ(ward.check("mtu"), "UNKNOWN n2: br-phys is down, so its MTU cannot be checked\n");
 }
 
+TEST(DoctorMtu, other_links_of_a_namespace_do_not_count) {
+  Ward ward;
+  ward.see("n1", NamespaceLook{"vm1"},
+           NamespaceSeen{{{"docker0", "", true, 1500, {}}, {"eth0", "", true, 1400, {}}}});
+  EXPECT_TRUE(ward.check("mtu").starts_with("PASS")) << ward.check("mtu");
+}
+
 TEST(DoctorMtu, what_a_namespace_has_counts_more_than_the_file) {
   Ward ward;
   ward.see("n1", NamespaceLook{"vm1"},
