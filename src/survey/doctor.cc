@@ -249,6 +249,7 @@ Checkup judge_all(const RunInput& desired, const Facts& facts, TimePoint now) {
   if (std::optional<Examination> found = examine_overrides(patient))
     checkup.checks.push_back(std::move(*found));
   if (std::optional<Examination> found = examine_provider_rows(desired, facts)) {
+    note_disabled_objects(context, *found);
     checkup.checks.push_back(std::move(*found));
   }
   return checkup;
@@ -356,6 +357,7 @@ void judge_works(const Patient& patient, Examination& found) {
       found.unknown("OVN_Northbound", "the database cannot be read");
   }
   judge_bgp(patient, found);
+  judge_next_hops(patient.context, found);
 }
 
 bool note_unknown(const Patient& patient, const HostName& host, const Look& look, Examination& found) {

@@ -1,17 +1,33 @@
 #include "survey/doctor_services.h"
 
 #include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "base/ip.h"
 #include "base/text.h"
+#include "base/visible_text.h"
+#include "catalog/catalog.h"
 #include "engine/checking/check_record.h"
+#include "health/live_network.h"
 #include "health/live_vips.h"
 #include "health/service_warnings.h"
+#include "health/works_parts.h"
 #include "model/look.h"
+#include "model/row.h"
 #include "model/spec.h"
 #include "model/trouble.h"
+#include "network/address_owners.h"
+#include "network/model.h"
+#include "network/ports.h"
+#include "network/row.h"
+#include "resources/context.h"
+#include "resources/nb/rows.h"
+#include "rows/owner.h"
 #include "survey/doctor.h"
 #include "survey/doctor_other_software.h"
 #include "survey/doctor_parts.h"
@@ -37,6 +53,13 @@ Examination judge_load_balancers(const Patient& patient, const std::vector<healt
   found.passed = count_of(vips.size(), "VIP has a backend that is", "VIPs have backends that are") +
                  " online, or not known to be down";
   warn_of_each(health::vip_warnings(vips), found);
+  std::vector<std::string> offline;
+  for (const health::LiveVip& vip : vips)
+    for (const health::LiveBackend& backend : vip.backends)
+      if (backend.state == health::LiveBackend::State::offline)
+        offline.push_back(backend.address + " of " + vip.address);
+  if (!offline.empty())
+    found.notes.push_back("backends that fail their health check: " + names_in_short(offline));
   if (std::string unchecked = health::unchecked_vips(patient.context, vips); !unchecked.empty())
     found.findings.push_back({Health::unknown, "deployment", std::move(unchecked),
                               "give kiln access to that data, then run `kiln doctor` again"});
@@ -52,7 +75,73 @@ Examination judge_checks(const engine::CheckRecord& record) {
   return found;
 }
 
+/// Nothing if a port may use an address that it does not list.
+std::optional<std::set<Ip>> all_addresses_on(const network::Model& model, const network::Row& on) {
+  std::set<Ip> addresses;
+  for (const network::Row& port : model.children(on, catalog::logical_switch_port())) {
+    const std::vector<std::string> entries = network::address_entries(port);
+    const std::string& type = port.text("type");
+    if (std::ranges::count(entries, "unknown") > 0 || !port.option("arp_proxy").empty() ||
+        (!type.empty() && type != "router" && type != "localport") ||
+        (type.empty() && port.flag("enabled") && port.texts("port-security") != entries))
+      return std::nullopt;
+  }
+  for (const network::AddressUse& use : network::address_owners(model, on))
+    if (!use.is_mac()) addresses.insert(use.ip());
+  return addresses;
+}
+
 }  // namespace
+
+void judge_next_hops(const resources::Context& context, Examination& found) {
+  const network::Model& model = resources::live_model(context);
+  std::map<const network::Row*, std::optional<std::set<Ip>>> addresses;  // by switch
+  for (const network::Row& route : model.all(catalog::static_route())) {
+    const std::optional<Ip> hop = Ip::parse(route.text("nexthop"));
+    if (!hop || route.parent == nullptr || route.parent->manager() == network::Manager::other ||
+        health::is_meant(*route.columns))
+      continue;
+    for (const network::Link& link : model.links_of(*route.parent)) {
+      const auto has_hop = [&](const Prefix& network) { return network.contains(*hop); };
+      if (std::ranges::none_of(network::networks_of(*link.router_port), has_hop)) continue;
+      const auto [entry, is_new] = addresses.try_emplace(link.on);
+      std::optional<std::set<Ip>>& known = entry->second;
+      if (is_new) known = all_addresses_on(model, *link.on);
+      if (known && !known->contains(*hop))
+        found.warn(visible_text(health::provider_subject(*route.parent)),
+                   visible_text("its route to " + route.text("ip-prefix") + " has the next hop " +
+                                hop->text() + ", which is the address of no port"),
+                   "correct or remove the route, or create that port" +
+                       health::or_meant("Logical_Router_Static_Route " + route.uuid.text()));
+    }
+  }
+}
+
+void note_disabled_objects(const resources::Context& context, Examination& found) {
+  const network::Model& model = resources::live_model(context);
+  std::set<std::string> translated;
+  for (const network::Row& nat : model.all(catalog::nat())) translated.insert(nat.text("external-ip"));
+  for (const network::Row& balancer : model.all(catalog::load_balancer()))
+    for (const auto& vip : balancer.map("vips")) translated.insert(vip.first.substr(0, vip.first.rfind(':')));
+  std::vector<std::string> disabled;
+  std::vector<std::string> unused;
+  for (const RowKind* kind : {&catalog::logical_router(), &catalog::logical_switch_port()})
+    for (const network::Row& row : model.all(*kind)) {
+      if (row.manager() != network::Manager::provider || row.flag("enabled")) continue;
+      // The port of a floating IP only reserves its address.
+      if (!rows::mark_of(*row.columns)->contains(":floatingip/"))
+        disabled.push_back(visible_text(health::provider_subject(row)));
+      else if (const std::string address = row.column("external_ids").at(network::kAllocatedKey).value_or("");
+               !translated.contains(address))
+        unused.push_back(address);
+    }
+  if (!disabled.empty())
+    found.notes.push_back("no traffic passes, because admin_state_up is false for it or its network: " +
+                          names_in_short(disabled));
+  if (!unused.empty())
+    found.notes.push_back("floating IPs that are associated with no port: " +
+                          visible_text(names_in_short(unused)));
+}
 
 std::vector<Examination> examine_services(const Patient& patient) {
   std::vector<Examination> checks;
