@@ -6,7 +6,7 @@ kiln_layer(survey RANK 10
     doctor_overrides.cc bgp_warnings.cc
     trials/trials.cc trials/transactions.cc trials/datapaths.cc trials/guests.cc trials/tunnels.cc trials/ipsec.cc
     trials/exchange.cc trials/interfaces.cc trials/namespaces.cc trials/segments.cc trials/uplinks.cc trials/provider.cc trials/ping_checks.cc
-    trials/processes.cc trials/return_paths.cc
+    trials/processes.cc trials/return_paths.cc trials/host_causes.cc
   DEPENDS base ovsdb pki model catalog rows network resources health transport config serve planner engine checks
   LINK Boost::headers nlohmann_json::nlohmann_json
   TESTS doctor_daemons_test.cc python_ini_test.cc doctor_test.cc doctor_for_test.cc logs_test.cc status_bgp_test.cc status_test.cc

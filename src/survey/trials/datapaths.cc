@@ -5,6 +5,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "health/works.h"
+#include "resources/daemon_status.h"
 #include "resources/ovs/rows.h"
 #include "survey/trials/trials.h"
 
@@ -33,6 +34,7 @@ void report_conntrack(const NodeSpec& node, const std::vector<std::string>& word
 
 void report_datapath(const NodeSpec& node, const std::string& line, Examination& found) {
   const std::string rest = line.substr(line.find(' ') + 1);
+  const std::vector<std::string> words = split(line, ' ');
   if (line.starts_with("foreign "))
     found.findings.push_back({line.ends_with("=drop") ? Health::fail : Health::warn, node.name,
                               "br-int has a flow that ovn-controller did not install: " + rest,
@@ -53,11 +55,23 @@ void report_datapath(const NodeSpec& node, const std::string& line, Examination&
   else if (line == "fragments")
     found.fail(node.name, "br-int drops all IP fragments",
                "run `ovs-ofctl set-frags br-int normal` on that node");
-  else if (const std::vector<std::string> words = split(line, ' ');
-           words.size() > 3 && words[0] == "conntrack")
+  else if (words.size() == 3 && words[0] == "quiet")
+    found.warn(node.name,
+               fmt::format("the module {} of {} logs too little, so kiln cannot see {} flows", words[2],
+                           words[1], words[1] == "ovn-controller" ? "refused" : "deleted"),
+               fmt::format(R"(add "{}:file:info" to `levels` in [logging.{}], then run `kiln apply`)",
+                           words[2], words[1]));
+  else if (words.size() > 3 && words[0] == "conntrack")
     report_conntrack(node, words, found);
   else
     found.unknown(node.name, line);
+}
+
+/// After a refusal, or when it is restarted without a database, ovn-controller's last changes look like those
+/// of any other program.
+bool may_have_edited_itself(const Facts& facts, const HostName& host) {
+  return !facts.seen<FlowsSeen>(host, health::flows_look(resources::kIntegrationBridge))->refusal.empty() ||
+         facts.seen<TextSeen>(host, resources::connection_status_look())->text.contains("not connected");
 }
 
 }  // namespace
@@ -72,11 +86,7 @@ std::vector<Examination> try_datapaths(const TrialInput& input) {
   for (const Probe& probe : probes)
     if (const auto lines = answer_lines(facts, probe, found))
       for (const std::string& line : *lines)
-        // After a refusal, ovn-controller disconnects like any other program.
-        if (!line.starts_with("edited ") ||
-            input.patient.facts()
-                .seen<FlowsSeen>(probe.host, health::flows_look(resources::kIntegrationBridge))
-                ->refusal.empty())
+        if (!line.starts_with("edited ") || !may_have_edited_itself(input.patient.facts(), probe.host))
           report_datapath(input.patient.context.node(probe.host), line, found);
   found.passed =
       fmt::format("on {} chassis, br-int shows no manual change and conntrack has room", probes.size());

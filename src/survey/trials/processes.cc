@@ -34,11 +34,13 @@ std::vector<Examination> try_processes(const TrialInput& input) {
 
 std::vector<Examination> try_port_filters(const TrialInput& input) {
   constexpr std::size_t kMostSearches = 16;
+  constexpr std::size_t kMostPaths = 3;  // each may wait for pings
   const Patient& patient = input.patient;
   if (!input.has_findings("ports") && !input.has_findings("relays")) return {};
   std::map<std::string, HostName> by_address;
   for (const auto& [name, node] : patient.desired().nodes) by_address[node.address] = name;
   std::map<HostName, std::set<std::string>> patterns;
+  std::map<HostName, std::set<std::string>> peers;
   for (const auto& [probe, fact] : patient.facts().all()) {
     const auto* look = std::get_if<PortsLook>(&probe.look);
     const auto* closed = look == nullptr ? nullptr : patient.facts().seen<TextSeen>(probe.host, probe.look);
@@ -48,14 +50,19 @@ std::vector<Examination> try_port_filters(const TrialInput& input) {
     const std::string ports = fmt::format("{}", fmt::join(look->ports, "|"));
     patterns[probe.host].insert({ports, look->address});
     patterns[by_address[look->address]].insert({ports, patient.context.node(probe.host).address});
+    peers[probe.host].insert(look->address);
+    peers[by_address[look->address]].insert(patient.context.node(probe.host).address);
   }
   Examination found{"ports", {}, {}};
-  for (const auto& [host, words] : patterns)
-    if (const std::string causes = input.possible_causes(
-            {{host, obstacles_look({fmt::format("filter={}", fmt::join(words, "|"))})}});
-        !causes.empty())
+  for (const auto& [host, words] : patterns) {
+    std::vector<std::string> places{fmt::format("filter={}", fmt::join(words, "|"))};
+    for (const std::string& peer : peers[host])
+      if (places.size() <= kMostPaths)
+        places.push_back("path=" + peer + ',' + patient.context.node(host).address);
+    if (const std::string causes = input.possible_causes({{host, obstacles_look(places)}}); !causes.empty())
       found.warn(host, "database connections from or to this node fail" + causes,
                  "check the firewalls in the network");
+  }
   return {found};
 }
 

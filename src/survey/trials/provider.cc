@@ -8,6 +8,7 @@
 
 #include "base/ip.h"
 #include "base/text.h"
+#include "model/service.h"
 #include "resources/paths.h"
 #include "survey/trials/trials.h"
 
@@ -86,18 +87,18 @@ std::size_t judge_api_endpoint(const TrialInput& input, const ApiEndpoint& endpo
       found.notes = {"not tested from " + client + ", which lacks the openssl program"};
     if (!lines) continue;
     if (const std::string answer = join(*lines, " "); answer != "status 200") {
+      const std::string source =
+          is_local ? input.patient.facts().seen<HostSeen>(endpoint.server, HostLook{})->ssh_peer
+                   : input.patient.context.node(probe.host).address;
+      const TrialLook obstacles =
+          obstacles_look({fmt::format("filter={}|{}", endpoint.port, source),
+                          "path=" + source + ',' + input.patient.context.node(endpoint.server).address,
+                          fmt::format("port={},{}", endpoint.port, find_daemon(kProviderService)->unit)});
       found.findings.push_back(
           {is_local ? Health::warn : Health::fail, endpoint.server,
-           fmt::format(
-               "a request from {} to the provider's {} API at {} fails: {}{}", client, endpoint.api,
-               std::get<TrialLook>(probe.look).arguments.front(), answer,
-               input.possible_causes(
-                   {{endpoint.server,
-                     obstacles_look({fmt::format(
-                         "filter={}|{}", endpoint.port,
-                         is_local
-                             ? input.patient.facts().seen<HostSeen>(endpoint.server, HostLook{})->ssh_peer
-                             : input.patient.context.node(probe.host).address)})}})),
+           fmt::format("a request from {} to the provider's {} API at {} fails: {}{}", client, endpoint.api,
+                       std::get<TrialLook>(probe.look).arguments.front(), answer,
+                       input.possible_causes({{endpoint.server, obstacles}})),
            probe.host == endpoint.server
                ? "check the firewall and `journalctl -u kiln-provider` on that node; if the provider hangs, "
                  "run `systemctl restart kiln-provider`"
@@ -122,8 +123,9 @@ std::vector<Examination> try_provider(const TrialInput& input) {
   const Facts facts = input.observe(probes);
   std::size_t answered = 0;
   for (const ApiEndpoint& endpoint : endpoints) answered += judge_api_endpoint(input, endpoint, facts, found);
-  found.passed = fmt::format("both APIs of {} answered {} HTTPS requests",
-                             count_of(endpoints.size() / 2, "server", "servers"), answered);
+  if (answered > 0)
+    found.passed = fmt::format("both APIs of {} answered {} HTTPS requests",
+                               count_of(endpoints.size() / 2, "server", "servers"), answered);
   return {found};
 }
 

@@ -34,13 +34,21 @@ void repeat_trial(const TrialInput& input, TrialResult& result) {
   if (first.empty()) return;
   std::vector<Examination> again = result.trial(input);
   if (again.empty()) return;  // its facts can no longer be read
-  result.checks = std::move(again);
-  for (Examination& check : result.checks)
+  const std::vector<Examination> before = std::exchange(result.checks, std::move(again));
+  const std::set<std::string> second = result.subjects();
+  for (Examination& check : result.checks) {
+    const auto note = [&](const Finding& finding) {
+      check.notes.push_back("seen once: " + finding.subject + ": " + finding.evidence);
+    };
     std::erase_if(check.findings, [&](const Finding& finding) {
       const bool is_new = !first.contains(finding.subject) && finding.verdict != Health::unknown;
-      if (is_new) check.notes.push_back("seen once: " + finding.subject + ": " + finding.evidence);
+      if (is_new) note(finding);
       return is_new;
     });
+    if (const auto old = std::ranges::find(before, check.check, &Examination::check); old != before.end())
+      for (const Finding& finding : old->findings)
+        if (!second.contains(finding.subject)) note(finding);
+  }
 }
 
 void add_trial_check(Examination found, Checkup& checkup) {
@@ -50,7 +58,12 @@ void add_trial_check(Examination found, Checkup& checkup) {
     finding.evidence = visible_text(finding.evidence);
   }
   for (std::string& note : found.notes) note = visible_text(note);
-  const auto earlier = std::ranges::find(checkup.checks, found.check, &Examination::check);
+  auto earlier = std::ranges::find(checkup.checks, found.check, &Examination::check);
+  // A trial that could test nothing has not passed. Only its notes remain.
+  if (earlier == checkup.checks.end() && found.passed.empty() && found.findings.empty()) {
+    for (std::string& note : found.notes) note.insert(0, found.check + ": ");
+    earlier = std::ranges::find(checkup.checks, "works", &Examination::check);
+  }
   if (earlier == checkup.checks.end()) return checkup.checks.push_back(std::move(found));
   earlier->findings.insert(earlier->findings.end(), found.findings.begin(), found.findings.end());
   earlier->notes.insert(earlier->notes.end(), found.notes.begin(), found.notes.end());
@@ -116,7 +129,14 @@ void run_trials(const RunInput& desired, const Facts& facts, const Observe& obse
     const Patient patient{context, seams.clock.now(), {}};
     for (TrialResult& result : results) run({patient, checkup, observe, seams.random}, result);
   };
-  run_all(facts, [](const TrialInput& input, TrialResult& result) { result.checks = result.trial(input); });
+  const auto run_once = [](const TrialInput& input, TrialResult& result) {
+    result.checks = result.trial(input);
+  };
+  const auto add_results = [&] {
+    for (TrialResult& result : results)
+      for (Examination& found : result.checks) add_trial_check(std::move(found), checkup);
+  };
+  run_all(facts, run_once);
   if (std::ranges::any_of(results, [](const TrialResult& result) { return !result.subjects().empty(); })) {
     std::vector<Probe> probes = doctor_probes(desired);
     std::erase_if(probes, [&](const Probe& probe) {
@@ -129,8 +149,11 @@ void run_trials(const RunInput& desired, const Facts& facts, const Observe& obse
       if (std::holds_alternative<Seen>(fact)) fresh.set(probe, fact);
     run_all(fresh, repeat_trial);
   }
-  for (TrialResult& result : results)
-    for (Examination& found : result.checks) add_trial_check(std::move(found), checkup);
+  add_results();
+  if (checkup.verdict() < Health::unknown) return;
+  results = {{try_silent_hosts}, {try_host_causes}};
+  run_all(facts, run_once);
+  add_results();
 }
 
 }  // namespace kiln::survey

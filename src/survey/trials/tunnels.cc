@@ -254,8 +254,9 @@ class TunnelTrial {
     if (!untested.empty())
       tunnels_.notes.push_back("not tested, for lack of a tunnel port to another node: " +
                                hosts_in_short(untested));
-    tunnels_.passed = fmt::format("probes arrived through {} of {} chassis",
-                                  count_of(paths_.size(), "tunnel", "tunnels"), tested.size());
+    if (!paths_.empty())
+      tunnels_.passed = fmt::format("probes arrived through {} of {} chassis",
+                                    count_of(paths_.size(), "tunnel", "tunnels"), tested.size());
     mtu_.passed = !paths_.empty() && tunnels_.findings.empty() ? "full-size probes arrived"
                                                                : "not every tunnel was tested";
   }

@@ -36,7 +36,8 @@ try_write() {
   printf '%s\n' "${reply:-no answer}" | tail -n 1 | cut -c 1-300
 }
 
-# try_processes UNIT…   prints a fix, a tab and the problem for each daemon that crashes, is suspended or is at a limit
+# try_processes UNIT…   prints a fix, a tab and the problem for each daemon that crashes, is suspended, is at a limit
+# or has lost a socket
 try_processes() {
   shown=$(systemctl show -p Id,MainPID,Result,FreezerState,NRestarts,ActiveState -- "$@") || return
   while IFS='=' read -r key value; do
@@ -53,7 +54,16 @@ try_processes() {
 $shown
 
 UNITS
+  deleted_sockets 2>/dev/null
   return 0
+}
+
+# Established connections outlive the file of a socket.
+deleted_sockets() {
+  ss -Hlx | grep -Eo ' (/var)?/run/(ovn|openvswitch)/[^ ]+' | while read -r path; do
+    [ -e "$path" ] ||
+      printf '%s\t%s\n' "restart the daemon that \`ss -lxp\` shows for it" "the socket $path was deleted, so nothing new can connect to it"
+  done
 }
 
 # A daemon that systemd keeps restarting may be running at this moment.
@@ -65,7 +75,8 @@ keeps_failing() {
 }
 
 exit_reason() {
-  reason=$(journalctl -q -n 10 -o cat "_SYSTEMD_UNIT=$unit" | grep -iE 'error[: ]|err[|]|emer|cannot|fail|denied|not ' | tail -n 1 | cut -c 1-300)
+  reason=$(journalctl -q -n 10 -o cat "_SYSTEMD_UNIT=$unit" | grep -iE 'error[: ]|err[|]|emer|cannot|fail|denied|not ' |
+    grep -v mlockall | tail -n 1 | cut -c 1-300)
   printf '%s\t%s\n' "remove that cause, then run \`kiln apply\`" "$unit has crashed or cannot start${reason:+; it last logged: $reason}"
 }
 
@@ -80,6 +91,46 @@ process_limits() {
         printf '%s\t%s\n' 'raise LimitNOFILE of the unit, and restart it' "$unit has $# open files, and its limit is $limit" ;;
     esac
   done <"/proc/$pid/limits"
+}
+
+# try_host_causes UNIT…   prints what may keep the daemons of these units from working, one a line
+try_host_causes() {
+  shown=$(systemctl show -p DropInPaths,FragmentPath -- "$@") || return
+  { broken_programs; full_file_systems; interfering_jobs; printf '%s\n' "$shown" | unit_changes; } 2>/dev/null | head -n 6 | cut -c 1-300
+}
+
+broken_programs() {
+  for program in /usr/sbin/ovs-vswitchd /usr/sbin/ovsdb-server /usr/bin/ovn-controller /usr/bin/ovn-northd; do
+    [ -e "$program" ] || [ -L "$program" ] || continue
+    said=$(timeout 5 "$program" --version 2>&1) || echo "$program cannot be run: ${said##*: }"
+  done
+}
+
+full_file_systems() {
+  for directory in /run/ovn /run/openvswitch /var/lib/ovn /var/lib/openvswitch /var/log/ovn /var/log/openvswitch; do
+    [ -d "$directory" ] || continue
+    [ -w "$directory" ] || echo "$directory is read-only"
+    stat -f -c '%a %c %d' "$directory" | awk -v at="$directory" '
+      $1 == 0 { print "the file system of " at " is full" }
+      $2 > 0 && $3 == 0 { print "the file system of " at " has no free inodes" }'
+  done
+}
+
+interfering_jobs() {
+  grep -rlE '^[^#]*(stop|kill|restart|mask)\>.*\<(ovn-|ovs-|ovsdb|openvswitch|kiln-)' /etc/cron* /var/spool/cron /run/systemd/transient \
+    /etc/systemd/system | while read -r file; do
+    head -n 1 "$file" | grep -q '^# made by kiln' || echo "$file stops or restarts a daemon"
+  done
+}
+
+# Reads the paths of unit files, and prints the settings of those that are neither kiln's nor a package's. Commands and the
+# environment may hold secrets, so their values are left out.
+unit_changes() {
+  tr '= ' '\n' | grep -E '^/(etc|run)/' | sort -u | while read -r file; do
+    awk 'FNR == 1 && /^# made by kiln/ { exit }
+      /^[A-Z][A-Za-z]*=./ { if (/^(Exec|Env|SetCred|Standard)/) sub(/=.*/, ""); settings = settings ", " $0 }
+      END { if (settings) print FILENAME " sets" substr(settings, 2) }' "$file"
+  done
 }
 
 # try_https ADDRESS:PORT PATH [CA-FILE]   prints `status CODE`, or why there is no answer
@@ -99,12 +150,14 @@ try_https() {
 #     foreign FLOW
 #     edited TIME CHANGES        another program has changed flows since ovn-controller installed them
 #     missing group|meter
+#     quiet DAEMON MODULE        its log file lacks the lines that show edited or refused flows
 #     fragments                  are dropped
 #     conntrack USED LIMIT WHAT  the table is full or nearly full
 try_datapath() {
   protocols=$(ovs-vsctl -t "$patience" get Bridge br-int protocols) || return
   case $protocols in '[]' | *OpenFlow15*) ;; *) echo "protocols $protocols" && return ;; esac
   foreign_flows && missing_objects group && missing_objects meter || return
+  quiet_modules ovn-appctl ovn-controller 'ofctrl|rconn' && quiet_modules ovs-appctl ovs-vswitchd connmgr || return
   [ "$(ovs-ofctl -t "$patience" -O OpenFlow15 get-frags br-int)" != drop ] || echo fragments
   full_conntrack "$1@ovs-$1"
 }
@@ -132,7 +185,8 @@ foreign_flows() {
 # edited_flows SECONDS   ovs-vswitchd logs the changes of a client when it disconnects, and those of ovn-controller at least
 # ten seconds after the first. A deletion that follows an addition is assumed to undo it.
 edited_flows() {
-  tail -c 4194304 /var/log/openvswitch/ovs-vswitchd.log 2>/dev/null | awk -F '|' -v since="$(date -u -d "$1 seconds ago" +%FT%T.%3N)" '
+  log=/var/log/openvswitch/ovs-vswitchd.log
+  { timeout 3 gzip -dcf "$log.1" "$log.1.gz" | tail -c 4194304; tail -c 4194304 "$log"; } 2>/dev/null | awk -F '|' -v since="$(date -u -d "$1 seconds ago" +%FT%T.%3N)" '
     $1 > since && $5 ~ /^br-int<->.* flow_mods in the last 0 s/ {
       edit = $1 " " substr($5, index($5, "("))
       if (match($5, /[(][0-9]+ adds[)]/)) { added += substr($5, RSTART + 1); addition = edit }
@@ -140,6 +194,12 @@ edited_flows() {
       else damage = edit
     }
     END { if (damage addition) print "edited", damage ? damage : addition }'
+}
+
+# quiet_modules PROGRAM DAEMON MODULES
+quiet_modules() {
+  levels=$("$1" -T "$patience" -t "$2" vlog/list) || return
+  printf '%s\n' "$levels" | awk -v daemon="$2" -v modules="^($3)$" '$1 ~ modules && $4 !~ /INFO|DBG/ { print "quiet", daemon, $1 }'
 }
 
 # missing_objects group|meter   ovn-controller does not notice a deletion, which also deletes the flows that use the object

@@ -33,6 +33,10 @@ obstacles_of_link() {
     tc filter show dev "$1" "$direction" | grep -qE 'drop|police|mirred|bpf' && echo "$1 has a tc filter ($direction)"
   done
   case $(ip link show dev "$1") in
+    *' master ovs-'*) ;;
+    *' master '*) echo "$1 is a member of $(basename "$(readlink "/sys/class/net/$1/master")")" ;;
+  esac
+  case $(ip link show dev "$1") in
     *xdp*) echo "$1 has an XDP program" ;;
     *NOARP*) echo "$1 has ARP turned off" ;;
   esac
@@ -77,12 +81,16 @@ obstacles_of_routing() {
 obstacles_of_filter() {
   ip route show table all | grep -E '^(blackhole|prohibit|unreachable) ' | grep -E "$1" | sed 's/^/the host has the route /'
   nft -s list ruleset | awk -v pattern="$1" '
-    $1 == "table" { table = $2 " " $3 }
+    $1 == "table" { table = $2 " " $3; set = "" }
+    $1 == "set" { set = $2 }
+    $1 == "chain" { set = "" }
+    table != "inet kiln" && set && $0 ~ pattern && count++ < 3 { print "the nftables table `" table "` has it in the set `" set "`" }
     table != "inet kiln" && (/policy drop/ || /drop|reject|nat |redirect| set |queue|tproxy/ && !/ hook |^table/ && $0 ~ pattern) {
       $1 = $1
       if (count++ < 3) print "the nftables table `" table "` has `" $0 "`"
     }'
   obstacles_of_routing
+  obstacles_of_kernel
   tc qdisc show | grep -E '^qdisc (netem|tbf|blackhole) ' | head -n 2 | sed 's/^/the host has the /'
 }
 
