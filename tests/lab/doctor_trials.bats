@@ -17,7 +17,7 @@ state() {
   run -0 kiln doctor "$file"
   ping_ends n2
   shows "probes arrived through 12 tunnels of 4 chassis"
-  shows "5 of 5 guests answered; routers and DHCP servers answered 8 requests"
+  shows "5 of 5 guests answered; routers and DHCP servers answered 11 requests"
   shows "2 next hops answer"
   shows "both APIs of 3 servers answered 18 HTTPS requests"
   shows "7 test writes were accepted"
@@ -141,6 +141,97 @@ state() {
   finds "interfaces FAIL port db-db1: no answer from the router 10.0.2.1.*table 65: No match"
   finds "datapath .... n4: conntrack has .* whose limit is 1;"
   eventually 90 finds_nothing
+}
+
+@test "a router that has no flows on a node is found without the log" {
+  key=$(on n1 ovn-sbctl --bare --columns=tunnel_key find Datapath_Binding external_ids:name=edge)
+  on n2 sh -ec 'ovs-appctl vlog/set connmgr:file:warn; ovs-ofctl -O OpenFlow15 del-flows br-int "metadata=$0"' "$key"
+  is_lost n2 db1 203.0.113.1:443
+  examine
+  on n2 sh -c 'ovs-appctl vlog/set connmgr:file:info; ovn-appctl -t ovn-controller exit --restart; systemctl restart ovn-controller'
+  finds "interfaces FAIL port db-db1: no answer from the router 10.0.2.1.*No match"
+  finds "datapath WARN n2: the module connmgr of ovs-vswitchd logs too little"
+  eventually 90 finds_nothing
+}
+
+@test "an ACL that logs or rejects the requests of a guest is no fault" {
+  on n1 ovn-nbctl --id=@a create ACL direction=from-lport priority=32000 match=udp action=drop log=true external_ids:kiln-meant=true \
+    -- --id=@b create ACL direction=from-lport priority=32000 match=icmp4 action=reject external_ids:kiln-meant=true \
+    -- add Logical_Switch db acls @a @b
+  on n1 ovn-nbctl --wait=hv sync
+  run kiln doctor "$file"
+  for match in udp icmp4; do on n1 ovn-nbctl acl-del db from-lport 32000 "$match"; done
+  [ "$status" = 0 ]
+  shows "drops requests to DHCP: w-db1 on n2"
+  shows "drops requests to the router 10.0.2.1: w-db1 on n2"
+}
+
+@test "an unmanaged guest without its address or iface-id, and a next hop with less than the uplink's MTU" {
+  on n4 sh -ec 'ip -n guest address flush dev guest; ip -n outside link set outside100 mtu 1420
+    ip link add stray up type veth peer name stray-peer; ip link set stray-peer up; ovs-vsctl add-port br-int stray'
+  mtu=$(on n1 ovn-nbctl get Logical_Router_Port edge-uplink options:gateway_mtu)
+  on n1 ovn-nbctl set Logical_Router_Port edge-uplink options:gateway_mtu=1500
+  examine
+  on n1 ovn-nbctl set Logical_Router_Port edge-uplink "options:gateway_mtu=$mtu"
+  on n4 sh -ec 'ip -n guest address add 10.9.0.11/24 dev guest; ip -n guest route add default via 10.9.0.1
+    ip -n outside link set outside100 mtu 1500; ovs-vsctl del-port stray; ip link delete stray'
+  finds "interfaces WARN port $(cat guest.id): .*does not have the address 10.9.0.11"
+  finds "iface-ids WARN n4: stray is on br-int, but has no iface-id"
+  finds "uplinks WARN physnet public, VLAN 100: .*none that needs an MTU of 1500"
+}
+
+@test "rows that other software added or changed, a route to nobody, and a disabled router" {
+  router=$(api n2 GET routers | field routers.0.id)
+  api n2 PUT "routers/$router" '{"router": {"routes": [{"destination": "198.51.100.0/25", "nexthop": "10.9.0.250"}]}}'
+  on n1 ovn-nbctl set Logical_Router_Port edge-web options:gateway_mtu=40 -- set Logical_Router edge options:lb_force_snat_ip=192.0.2.9 \
+    -- lrp-add edge stray 02:00:00:00:0f:01 10.0.2.2/25 \
+    -- lsp-add db stray-net -- lsp-set-type stray-net localnet -- lsp-set-options stray-net network_name=public \
+    -- --id=@d create DNS records:web1.shop.internal=192.0.2.9 -- add Logical_Switch web dns_records @d
+  examine
+  dns=$(on n1 ovn-nbctl --bare --columns=_uuid find DNS records:web1.shop.internal=192.0.2.9)
+  on n1 ovn-nbctl remove Logical_Router_Port edge-web options gateway_mtu -- remove Logical_Router edge options lb_force_snat_ip \
+    -- lrp-del stray -- lsp-del stray-net -- destroy DNS "$dns"
+  api n2 PUT "routers/$router" '{"router": {"routes": [], "admin_state_up": false}}'
+  run kiln doctor "$file"
+  api n2 PUT "routers/$router" '{"router": {"admin_state_up": true}}'
+  finds "works WARN router .tenant.*next hop 10.9.0.250, which is the address of no port"
+  finds "overrides WARN router port .edge/web.: options:gateway_mtu=40 was set outside kiln"
+  finds "overrides WARN router .edge.: options:lb_force_snat_ip=192.0.2.9"
+  finds "overrides WARN router .edge.: .*stray.*takes traffic from the network 10.0.2.0/24"
+  finds "overrides WARN switch .db.: .*stray-net.*instead of the tunnels"
+  finds "overrides WARN switch .web.: .*has 192.0.2.9 for web1.shop.internal"
+  shows "admin_state_up is false for it or its network: router ?tenant"
+  eventually 90 finds_nothing
+}
+
+@test "causes on a host: a route over another link, an IPsec policy, a drop-in and a program that cannot be run" {
+  on n4 sh -ec 'ip link add other0 up type veth peer name other1; ip address add 172.17.0.1/16 dev other0; ip route add "$0" dev other0' "$(address n1)"
+  on n3 ip xfrm policy add src 0.0.0.0/0 dst 0.0.0.0/0 proto tcp sport 9696 dir out action block
+  on n3 sh -ec 'chmod -x /usr/bin/ovn-northd; mkdir -p /run/systemd/system/kiln-relay.service.d
+    printf "[Service]\nTasksMax=900\nEnvironment=KEY=secret\n" > /run/systemd/system/kiln-relay.service.d/site.conf; systemctl daemon-reload'
+  examine
+  on n4 ip link delete other0
+  on n3 sh -ec 'ip xfrm policy flush; chmod +x /usr/bin/ovn-northd; rm -r /run/systemd/system/kiln-relay.service.d; systemctl daemon-reload'
+  finds "ports WARN n4: .*the route is $(address n1) dev other0"
+  finds "provider FAIL n3: .*IPsec policy .*sport 9696"
+  finds "units WARN n3: .*ovn-northd cannot be run: Permission denied"
+  finds "units WARN n3: .*site.conf sets TasksMax=900, Environment$"
+  eventually 90 finds_nothing
+}
+
+@test "a small MTU towards a node, a deleted socket, a job that stops a daemon, and a container bridge in a guest" {
+  on n4 sh -ec 'rm /run/openvswitch/br-int.snoop
+    mkdir -p /etc/cron.d; echo "0 4 * * * root systemctl stop ovn-controller" > /etc/cron.d/drain
+    ip -n web1 link add docker0 up type veth peer name docker1; ip -n web1 address add 10.0.2.1/24 dev docker0'
+  on_switch ip link set n3-mgmt mtu 1000
+  examine
+  on_switch ip link set n3-mgmt mtu 1500
+  on n4 sh -ec 'rm /etc/cron.d/drain; ip -n web1 link delete docker0; systemctl restart ovs-vswitchd'
+  finds "hosts WARN n3: .*answers small pings, but none of 1500 bytes"
+  finds "units FAIL n4: the socket .*br-int.snoop was deleted"
+  finds "units WARN n4: .*/etc/cron.d/drain stops or restarts a daemon"
+  finds "interfaces WARN port web-web1: workload web1 sends 10.0.2.0/24 to its link docker0"
+  eventually 120 finds_nothing
 }
 
 @test "a host name that RBAC refuses is reported with the logged reason, and apply repairs the row" {

@@ -21,6 +21,24 @@ all_works() {
 
 @test "the deployment works" {
   all_works n1 n2 n3
+  run -0 kiln doctor
+  shows "7 test writes were accepted*probes arrived through 12 tunnels*5 of 5 guests answered*2 next hops answer*18 HTTPS requests"
+}
+
+# doctor_trials.bats has many more faults.
+@test "doctor finds faults that only its active tests can show" {
+  on n1 nft 'add table inet other; add chain inet other in { type filter hook input priority 5; }
+    add rule inet other in iifname eth0 tcp dport 35357 reject'
+  on n1 ovs-ofctl set-frags br-int drop
+  on n4 sh -ec 'ip -n guest link set guest address 02:00:00:00:09:99; ip -n outside address add 203.0.113.80/32 dev outside100'
+  run -2 kiln doctor
+  on n1 nft delete table inet other
+  on n1 ovs-ofctl set-frags br-int normal
+  on n4 sh -ec 'ip -n guest link set guest address 02:00:00:00:09:11; ip -n outside address delete 203.0.113.80/32 dev outside100'
+  shows "a request from n2 to the provider's Identity API"
+  shows "br-int drops all IP fragments"
+  shows "uses the MAC address 02:00:00:00:09:99"
+  shows "also answers for 203.0.113.80"
 }
 
 @test "logs, the support bundle and status cover the provider and the relays" {
