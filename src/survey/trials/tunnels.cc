@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "health/tunnel_summary.h"
 #include "health/works.h"
+#include "health/works_parts.h"
 #include "model/silence.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
@@ -75,6 +76,8 @@ class TunnelTrial {
       }
     for (const ProbeSize size : {kSmallProbe, kGuestProbe, kLinkProbe})
       if (size == kSmallProbe || !input_.has_findings("mtu")) report(size);
+    if (!tunnels_.findings.empty()) report_shared_macs(chassis);
+    report_other_tunnels(chassis);
     summarise(chassis);
     return {tunnels_, mtu_};
   }
@@ -230,6 +233,43 @@ class TunnelTrial {
                      "the MTU of {}",
                      one.bytes[size] + health::tunnel_overhead(*one.to, one.remote_ip),
                      size == kGuestProbe ? "the guests" : "the nodes")});
+  }
+
+  /// A port with a fixed key takes those packets from OVN's. The probes have another key.
+  void report_other_tunnels(const std::vector<const NodeSpec*>& chassis) {
+    std::map<std::string, const NodeSpec*> by_ip;
+    for (const NodeSpec* node : chassis)
+      for (const std::string& ip : node->encap_ips()) by_ip[ip] = node;
+    for (const NodeSpec* node : chassis)
+      for (const auto& [uuid, row] :
+           facts_.seen<RowsSeen>(node->name, resources::interfaces_look())->rows()) {
+        const ovsdb::Value& options = column(row, "options");
+        const auto peer = by_ip.find(options.at("remote_ip").value_or(""));
+        const std::string key = options.at("in_key").value_or(options.at("key").value_or("flow"));
+        if (peer != by_ip.end() && key != "flow" && !options.at("dst_port") &&
+            text_in(row, "type") == "geneve" && !health::is_meant(row))
+          tunnels_.warn(
+              node->name,
+              fmt::format(
+                  "the unmanaged tunnel {} takes the packets from {} of a logical network with the key {}",
+                  text_in(row, "name"), peer->second->name, key),
+              "remove that port or give it another `dst_port`; if OVN never uses the key, set "
+              "`external_ids:kiln-meant=true` on its interface");
+      }
+  }
+
+  /// Nodes in different networks may share one, so only a loss leads here.
+  void report_shared_macs(const std::vector<const NodeSpec*>& chassis) {
+    std::map<std::string, const NodeSpec*> owners;
+    for (const NodeSpec* node : chassis) {
+      const LinkSeen* link = host_of(*node).link_of(node->encap_ips().front());
+      if (link == nullptr || parse_mac(link->mac).value_or(0) == 0) continue;
+      if (const auto [first, is_new] = owners.try_emplace(link->mac, node); !is_new)
+        tunnels_.warn(node->name,
+                      fmt::format("its tunnel endpoint {} has the MAC address {}, as does that of {}",
+                                  link->name, link->mac, first->second->name),
+                      "give each its own address; a bridge may have it in `other_config:hwaddr`");
+    }
   }
 
   Probe obstacles(const NodeSpec& node, const NodeSpec& peer, int udp_port) const {

@@ -107,6 +107,18 @@ TEST(TunnelTrial, a_receiver_that_cannot_be_read_is_unknown) {
   EXPECT_EQ(underlay.findings(), "tunnels UNKNOWN n3: the test `tunnel_receive`: timed out\n");
 }
 
+TEST(TunnelTrial, an_unmanaged_port_with_a_fixed_key_is_a_warning) {
+  Underlay underlay;
+  underlay.ward.edit_rows("n2", Database::open_vswitch, "Interface", [](ovsdb::Table& rows) {
+    rows[numbered(9)] = {{"name", "test0"},
+                         {"type", "geneve"},
+                         {"options", ovsdb::Value::string_map({{"remote_ip", "192.0.2.11"}, {"key", "3"}})}};
+  });
+  EXPECT_EQ(underlay.findings(),
+            "tunnels WARN n2: the unmanaged tunnel test0 takes the packets from n1 of a logical network with "
+            "the key 3\n");
+}
+
 TEST(TunnelGroups, connect_all_nodes_with_a_linear_number_of_pairs) {
   for (std::size_t count = 1; count <= 2000; count += 1 + count / 10) {
     std::set<std::size_t> connected{0};
