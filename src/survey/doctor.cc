@@ -80,7 +80,9 @@ std::string differing_attributes(const RunInput& desired, const Facts& facts, Ra
   std::string text;
   int count = 0;
   for (const Change& change : plan->changes) {
-    if (change.verb != Verb::update || change.attributes.empty() || ++count > kMostResources) continue;
+    if ((change.verb != Verb::update && change.verb != Verb::replace) || change.attributes.empty() ||
+        ++count > kMostResources)
+      continue;
     std::vector<std::string> paths;
     for (const AttributeChange& attribute : change.attributes) paths.push_back(attribute.path);
     text += "; " + change.id.text() + " differs in " + names_in_short(paths);
@@ -250,6 +252,7 @@ Checkup judge_all(const RunInput& desired, const Facts& facts, TimePoint now) {
     checkup.checks.push_back(std::move(*found));
   if (std::optional<Examination> found = examine_provider_rows(desired, facts)) {
     note_disabled_objects(context, *found);
+    note_closed_ports(context, *found);
     checkup.checks.push_back(std::move(*found));
   }
   return checkup;

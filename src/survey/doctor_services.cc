@@ -77,13 +77,16 @@ Examination judge_checks(const engine::CheckRecord& record) {
 
 /// Nothing if a port may use an address that it does not list.
 std::optional<std::set<Ip>> all_addresses_on(const network::Model& model, const network::Row& on) {
+  const auto lacks_ip = [](const network::PortAddress& address) { return address.ips.empty(); };
   std::set<Ip> addresses;
   for (const network::Row& port : model.children(on, catalog::logical_switch_port())) {
     const std::vector<std::string> entries = network::address_entries(port);
     const std::string& type = port.text("type");
     if (std::ranges::count(entries, "unknown") > 0 || !port.option("arp_proxy").empty() ||
         (!type.empty() && type != "router" && type != "localport") ||
-        (type.empty() && port.flag("enabled") && port.texts("port-security") != entries))
+        (type.empty() && port.flag("enabled") &&
+         (port.texts("port-security") != entries ||
+          std::ranges::any_of(network::addresses_of(port), lacks_ip))))
       return std::nullopt;
   }
   for (const network::AddressUse& use : network::address_owners(model, on))
@@ -141,6 +144,45 @@ void note_disabled_objects(const resources::Context& context, Examination& found
   if (!unused.empty())
     found.notes.push_back("floating IPs that are associated with no port: " +
                           visible_text(names_in_short(unused)));
+}
+
+void note_closed_ports(const resources::Context& context, Examination& found) {
+  const network::Model& model = resources::live_model(context);
+  std::set<const network::Row*> filtered;
+  std::set<const network::Row*> open;
+  for (const network::Row& group : model.all(catalog::port_group())) {
+    std::set<std::set<const network::Row*>*> joins;
+    for (const network::Row& acl : model.children(group, catalog::acl())) {
+      const std::string& match = acl.text("match");
+      if (acl.text("direction") != "to-lport") continue;
+      // An address set stands for the members of a group, and OVN's own services have a source port.
+      const bool admits = acl.text("action").starts_with("allow");
+      if (admits && (match.contains('$') || match.contains("udp.src"))) continue;
+      joins.insert(admits ? &open : &filtered);
+    }
+    for (std::set<const network::Row*>* ports : joins)
+      for (const network::Row* port : model.references(group, "ports")) ports->insert(port);
+  }
+  std::set<std::string> inside;
+  for (const network::Row& nat : model.all(catalog::nat()))
+    if (nat.text("type") != "snat") inside.insert(nat.text("logical-ip"));
+  std::vector<std::string> closed;
+  std::vector<std::string> down;
+  for (const network::Row& port : model.all(catalog::logical_switch_port())) {
+    if (port.manager() != network::Manager::provider || !port.flag("enabled") ||
+        std::ranges::none_of(network::ips_of(port), [&](const Ip& ip) { return inside.contains(ip.text()); }))
+      continue;
+    if (port.column("up").as_bool() != true)
+      down.push_back(visible_text(health::provider_subject(port)));
+    else if (filtered.contains(&port) && !open.contains(&port))
+      closed.push_back(visible_text(health::provider_subject(port)));
+  }
+  if (!down.empty())
+    found.notes.push_back("ports with a floating IP that have no interface on the br-int of any chassis: " +
+                          names_in_short(down));
+  if (!closed.empty())
+    found.notes.push_back("ports with a floating IP whose security groups admit nothing from outside: " +
+                          names_in_short(closed));
 }
 
 std::vector<Examination> examine_services(const Patient& patient) {

@@ -19,5 +19,7 @@ void judge_next_hops(const resources::Context& context, Examination& found);
 /// Adds a note for the routers and ports that users of the provider have disabled, and for unused floating
 /// IPs.
 void note_disabled_objects(const resources::Context& context, Examination& found);
+/// Adds a note for the provider's ports that have a floating IP, but admit no connection through it.
+void note_closed_ports(const resources::Context& context, Examination& found);
 
 }  // namespace kiln::survey
