@@ -228,12 +228,12 @@ class InterfaceTrial {
            (inside != namespaces_.end() && inside->second.has_address(probes.ip));
   }
 
-  /// The plan reports a workload's missing address.
+  /// The plan reports a workload's missing address. A bridge in the namespace may lead to a virtual machine.
   void judge_silent_guest(const GuestProbes& probes) {
     const Guest& guest = *probes.guest;
     const auto inside = namespaces_.find(&guest);
     const auto has_it = [&](const Ip& ip) { return inside->second.has_address(ip); };
-    if (inside == namespaces_.end() || guest.is_namespace() ||
+    if (inside == namespaces_.end() || guest.is_namespace() || inside->second.is_bridged() ||
         std::ranges::any_of(network::ips_of(*guest.port), has_it))
       notes_["guests that do not answer for the address of their port"].push_back(guest.place() + " (" +
                                                                                   probes.ip.text() + ')');

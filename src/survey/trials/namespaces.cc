@@ -182,6 +182,12 @@ void judge_namespace_line(const resources::Context& context, MacCache& macs, con
   if (line.starts_with("filter "))
     found.notes.push_back(inside.text() + " has its own nftables rule `" + line.substr(line.find(' ') + 1) +
                           '`');
+  if (words.size() == 4 && words[0] == "route" && words[2] == "link" && words[3] == inside.link &&
+      inside.is_bridged())
+    found.warn(guest.subject(),
+               fmt::format("{} has {} on {}, which is a port of a bridge, so its replies are lost",
+                           inside.text(), words[1], inside.link),
+               "move the address to that bridge");
   if (words.size() == 4 && words[0] == "route") {
     judge_route(resources::live_model(context), macs, inside, words, found);
     judge_other_link(resources::live_model(context), inside, words, found);
@@ -199,6 +205,10 @@ void judge_namespace_line(const resources::Context& context, MacCache& macs, con
 
 bool GuestNamespace::has_address(const Ip& address) const {
   return std::ranges::count(lines, "address " + address.text()) > 0;
+}
+
+bool GuestNamespace::is_bridged() const {
+  return std::ranges::count(lines, "bridged") > 0;
 }
 
 std::string GuestNamespace::text() const {
@@ -219,9 +229,12 @@ GuestNamespaces read_namespaces(const TrialInput& input, const std::vector<Guest
   for (GuestNamespace& inside : all)
     if (auto lines = answer_lines(facts, namespace_probe(inside), found)) {
       inside.lines = std::move(*lines);
-      inside.plugged_links = links[{inside.guest->node, inside.name}];
+      for (const std::string& line : inside.lines)
+        if (line.starts_with("upper "))
+          links[{inside.guest->node, inside.name}].insert(line.substr(line.find(' ') + 1));
       namespaces.emplace(inside.guest, inside);
     }
+  for (auto& [guest, inside] : namespaces) inside.plugged_links = links[{guest->node, inside.name}];
   return namespaces;
 }
 

@@ -21,6 +21,8 @@ struct GuestNamespace {
   std::vector<std::string> lines = {};       ///< of try_namespace in transport/shell/trials_packets.sh
 
   [[nodiscard]] bool has_address(const Ip& address) const;
+  /// True if its link is a port of a Linux bridge.
+  [[nodiscard]] bool is_bridged() const;
   /// "workload vm1", or "the guest at tap3 on n1"
   [[nodiscard]] std::string text() const;
 };

@@ -121,7 +121,7 @@ obstacles_of_kernel() {
     NR == 1 { first = $1; last = $2; free = last - first + 1 }
     NR == 2 { for (i = 1; i <= NF; i++) { to = split($i, range, "-"); for (port = range[1]; port <= range[to]; port++) free -= port >= first && port <= last } }
     END { if (free < 100) print "net.ipv4.ip_local_port_range and ip_local_reserved_ports leave " free " ports for connections" }'
-  grep -H '^[3-8]' /proc/sys/net/ipv4/conf/*/arp_ignore | sed -n '1s/:/ is /p'
+  grep -H '^8' /proc/sys/net/ipv4/conf/*/arp_ignore | sed -n '1s/:/ is /p'
 }
 
 obstacles_of_peer() {
@@ -159,19 +159,23 @@ try_veth_peers() {
 #     route PREFIX VIA LINK    any other IPv4 route; VIA is an address or `link`
 #     filter RULE              the first nftables rule that drops
 #     listens PORT             a TCP server that is not on the loopback
+#     bridged                  the link is a port of a bridge
+#     upper LINK               a bridge, bond, VLAN or macvlan on the link
 #     offload                  the link leaves checksums to hardware
 try_namespace() {
   [ -e "/run/netns/$1" ] || return 44
   # shellcheck disable=SC2016 # for the shell in the namespace
   settings=$(ip netns exec "$1" sh -c 'ip route show table all && ip neighbour show dev "$0" nud permanent || exit
     { ethtool -k "$0"; tc qdisc show dev "$0"; ip -o link show dev "$0"; ip rule; nft -s list ruleset; ss -Hltn
-      tc filter show dev "$0" ingress; tc filter show dev "$0" egress
-      cd /proc/sys/net/ipv4/conf && grep -H "^[3-8]" all/arp_ignore "$0/arp_ignore"; } 2>/dev/null; true' "$2") || return
+      ls "/sys/class/net/$0"; tc filter show dev "$0" ingress; tc filter show dev "$0" egress
+      cd /proc/sys/net/ipv4/conf && grep -H "^8" all/arp_ignore "$0/arp_ignore"; } 2>/dev/null; true' "$2") || return
   printf '%s\n' "$settings" | awk '
     $1 == "local" && / table local / { print "address", $2 }
     /^default|^\tnexthop/ { for (i = 1; i < NF; i++) if ($i == "via") print "gateway", $(i + 1) }
     /^(blackhole|prohibit|unreachable) / && !/ proto (kernel|dhcp|ra)/ { print "blocked the route `" $1, $2 "`" }
-    /^[0-9][0-9./]* / && !/ table | proto dhcp/ { print "route", $1, $2 == "via" ? $3 : "link", $2 == "via" ? $5 : $3 }
+    /^[0-9][0-9./]* (via|dev) / && !/ table | proto dhcp/ { print "route", $1, $2 == "via" ? $3 : "link", $2 == "via" ? $5 : $3 }
+    $0 == "brport" { print "bridged" }
+    /^upper_/ { print "upper", substr($0, 7) }
     /^[0-9]+: .*NOARP/ { print "blocked ARP turned off" }
     /^[0-9]+:\t.*(blackhole|prohibit|unreachable)/ { $1 = $1; print "blocked the routing rule `" $0 "`" }
     /^\t\t.*(drop|reject)/ && !filters++ { $1 = $1; print "filter", $0 }
