@@ -208,14 +208,14 @@ state() {
   on n4 sh -ec 'ip link add other0 up type veth peer name other1; ip address add 172.17.0.1/16 dev other0; ip route add "$0" dev other0' "$(address n1)"
   on n3 ip xfrm policy add src 0.0.0.0/0 dst 0.0.0.0/0 proto tcp sport 9696 dir out action block
   on n3 sh -ec 'chmod -x /usr/bin/ovn-northd; mkdir -p /run/systemd/system/kiln-relay.service.d
-    printf "[Service]\nTasksMax=900\nEnvironment=KEY=secret\n" > /run/systemd/system/kiln-relay.service.d/site.conf; systemctl daemon-reload'
+    printf "[Service]\nTasksMax=900\nEnvironment=A=1 \\\\\nKEY=secret\n" > /run/systemd/system/kiln-relay.service.d/site.conf; systemctl daemon-reload'
   examine
   on n4 ip link delete other0
   on n3 sh -ec 'ip xfrm policy flush; chmod +x /usr/bin/ovn-northd; rm -r /run/systemd/system/kiln-relay.service.d; systemctl daemon-reload'
   finds "ports WARN n4: .*the route is $(address n1) dev other0"
   finds "provider FAIL n3: .*IPsec policy .*sport 9696"
-  finds "units WARN n3: .*ovn-northd cannot be run: Permission denied"
-  finds "units WARN n3: .*site.conf sets TasksMax=900, Environment$"
+  finds "provider FAIL n3: .*ovn-northd cannot be run: Permission denied"
+  finds "provider FAIL n3: .*site.conf sets TasksMax=900, Environment(;|$)"
   eventually 90 finds_nothing
 }
 
@@ -227,10 +227,29 @@ state() {
   examine
   on_switch ip link set n3-mgmt mtu 1500
   on n4 sh -ec 'rm /etc/cron.d/drain; ip -n web1 link delete docker0; systemctl restart ovs-vswitchd'
-  finds "hosts WARN n3: .*answers small pings, but none of 1500 bytes"
+  finds "hosts UNKNOWN n3: .*answers small pings, but none of 1500 bytes"
   finds "units FAIL n4: the socket .*br-int.snoop was deleted"
-  finds "units WARN n4: .*/etc/cron.d/drain stops or restarts a daemon"
+  finds "units FAIL n4: .*/etc/cron.d/drain stops or restarts a daemon"
   finds "interfaces WARN port web-web1: workload web1 sends 10.0.2.0/24 to its link docker0"
+  eventually 120 finds_nothing
+}
+
+@test "a redirect of all connections, a cloned MAC address, a changed file, a bridged guest and a closed port" {
+  mac=$(on n2 cat /sys/class/net/br-phys/address) own=$(on n1 cat /sys/class/net/br-phys/address)
+  group=$(api n2 GET "ports/$(cat guest.id)" | field port.security_groups.0)
+  api n2 PUT "ports/$(cat guest.id)" '{"port": {"security_groups": ["'"$(api_create n2 security_group '"name": "closed"')"'"]}}'
+  on n1 sh -ec 'ovs-vsctl set Bridge br-phys "other_config:hwaddr=\"$0\""' "$mac"
+  on n4 sh -ec 'ip -n web2 link add br0 up type bridge; ip -n web2 link set eth0 master br0; echo > /etc/site.conf
+    nft "add table ip mesh; add chain ip mesh out { type nat hook output priority -100; }; add rule ip mesh out meta l4proto tcp redirect to 15001"'
+  run kiln doctor "$file"
+  on n1 sh -ec 'ovs-vsctl set Bridge br-phys "other_config:hwaddr=\"$0\""; ovs-vsctl remove Bridge br-phys other_config hwaddr' "$own"
+  on n4 sh -ec 'ip -n web2 link delete br0; rm /etc/site.conf; nft delete table ip mesh'
+  api n2 PUT "ports/$(cat guest.id)" '{"port": {"security_groups": ["'"$group"'"]}}'
+  shows "table ?ip mesh? has *redirect to :15001"
+  shows "has the MAC address $mac, as does that of n1"
+  shows "/etc/site.conf was changed at"
+  shows "workload web2 has 10.0.1.0/24 on eth0, which is a port of a bridge"
+  shows "security groups admit nothing from outside: port ?guest"
   eventually 120 finds_nothing
 }
 

@@ -67,10 +67,12 @@ void report_datapath(const NodeSpec& node, const std::string& line, Examination&
     found.unknown(node.name, line);
 }
 
-/// After a refusal, or when it is restarted without a database, ovn-controller's last changes look like those
-/// of any other program.
-bool may_have_edited_itself(const Facts& facts, const HostName& host) {
-  return !facts.seen<FlowsSeen>(host, health::flows_look(resources::kIntegrationBridge))->refusal.empty() ||
+/// After a refusal, or when it is restarted and cannot register, ovn-controller's last changes look like
+/// those of any other program.
+bool may_have_edited_itself(const TrialInput& input, const HostName& host) {
+  const Facts& facts = input.patient.facts();
+  return input.verdict_of("stale-chassis") == Health::fail ||
+         !facts.seen<FlowsSeen>(host, health::flows_look(resources::kIntegrationBridge))->refusal.empty() ||
          facts.seen<TextSeen>(host, resources::connection_status_look())->text.contains("not connected");
 }
 
@@ -85,9 +87,13 @@ std::vector<Examination> try_datapaths(const TrialInput& input) {
   const Facts facts = input.observe(probes);
   for (const Probe& probe : probes)
     if (const auto lines = answer_lines(facts, probe, found))
-      for (const std::string& line : *lines)
-        if (!line.starts_with("edited ") || !may_have_edited_itself(input.patient.facts(), probe.host))
+      for (const std::string& line : *lines) {
+        if (!line.starts_with("edited ") || !may_have_edited_itself(input, probe.host))
           report_datapath(input.patient.context.node(probe.host), line, found);
+        else
+          found.notes.push_back("on " + probe.host +
+                                ", a manual change of flows cannot be told from those of ovn-controller");
+      }
   found.passed =
       fmt::format("on {} chassis, br-int shows no manual change and conntrack has room", probes.size());
   return {found};

@@ -1,9 +1,8 @@
-#include <algorithm>
 #include <cstddef>
+#include <optional>
 #include <set>
-#include <string>
-#include <vector>
 
+#include "base/visible_text.h"
 #include "model/id.h"
 #include "model/look.h"
 #include "model/service.h"
@@ -13,57 +12,50 @@
 #include "survey/doctor_parts.h"
 #include "survey/trials/trials.h"
 
-// What may keep daemons from working on a host. A drop-in is normal, so these are listed only for a node that
-// fails.
+// Drop-ins and changed files are normal, so they are listed only for a node that fails.
 
 namespace kiln::survey {
+namespace {
 
-std::vector<Examination> try_silent_hosts(const TrialInput& input) {
-  constexpr std::size_t kMostHosts = 3;  // each may wait for pings
-  const Patient& patient = input.patient;
-  std::vector<const NodeSpec*> silent;
-  const NodeSpec* witness = nullptr;
-  for (const NodeSpec* node : patient.desired().nodes_in_file_order())
-    if (patient.facts().unknown(node->name, HostLook{}))
-      silent.push_back(node);
-    else if (witness == nullptr && !patient.foreign.contains(node->name))
-      witness = node;
-  if (witness == nullptr || silent.empty()) return {};
-  silent.resize(std::min(silent.size(), kMostHosts));
-  Examination found{.check = "hosts", .passed = {}, .findings = {}};
-  for (const NodeSpec* node : silent)
-    if (const std::string causes = input.possible_causes(
-            {{.host = witness->name,
-              .look = obstacles_look({"path=" + node->address + ',' + witness->address})}});
-        !causes.empty())
-      found.warn(node->name, "it is unreachable" + causes, "check the network to this node");
-  return {found};
+bool is_unreachable(const Patient& patient, const HostName& node) {
+  return patient.facts().unknown(node, HostLook{}).has_value();
 }
 
-std::vector<Examination> try_host_causes(const TrialInput& input) {
-  constexpr std::size_t kMostNodes = 16;
+/// Another node looks for what is on the way to an unreachable one.
+std::optional<Probe> path_probe(const Patient& patient, const NodeSpec& node) {
+  for (const NodeSpec* witness : patient.desired().nodes_in_file_order())
+    if (!is_unreachable(patient, witness->name) && !patient.foreign.contains(witness->name))
+      return Probe{.host = witness->name,
+                   .look = obstacles_look({"path=" + node.address + ',' + witness->address})};
+  return std::nullopt;
+}
+
+std::optional<Probe> daemons_probe(const Patient& patient, const NodeSpec& node) {
+  TrialLook look{.name = "host_causes"};
+  for (const DaemonKind* daemon : resources::daemons_on(patient.desired(), patient.placement(), node.name))
+    look.arguments.push_back(daemon->unit);
+  if (look.arguments.empty()) return std::nullopt;
+  return Probe{.host = node.name, .look = look};
+}
+
+}  // namespace
+
+void add_host_causes(const TrialInput& input, Checkup& checkup) {
+  constexpr std::size_t kMostNodes = 8;  // each takes a round trip, and may wait for pings
   const Patient& patient = input.patient;
-  std::set<HostName> failing;
-  for (const Examination& check : input.earlier.checks)
-    for (const Finding& finding : check.findings)
-      if (finding.verdict == Health::fail && patient.desired().nodes.contains(finding.subject) &&
-          !patient.foreign.contains(finding.subject) && failing.size() < kMostNodes)
-        failing.insert(finding.subject);
-  std::vector<Probe> probes;
-  for (const HostName& node : failing) {
-    TrialLook look{.name = "host_causes"};
-    for (const DaemonKind* daemon : resources::daemons_on(patient.desired(), patient.placement(), node))
-      look.arguments.push_back(daemon->unit);
-    if (!look.arguments.empty()) probes.push_back({.host = node, .look = look});
-  }
-  if (probes.empty()) return {};
-  Examination found{.check = "units", .passed = {}, .findings = {}};
-  const Facts facts = input.observe(probes);
-  for (const Probe& probe : probes)
-    for (const std::string& line : answer_lines(facts, probe, found).value_or(std::vector<std::string>()))
-      found.warn(probe.host, "a possible cause of this node's failure: " + line,
-                 "undo it, unless it is older than the failure; then restart the units that failed");
-  return {found};
+  std::set<HostName> explained;
+  for (Examination& check : checkup.checks)
+    for (Finding& finding : check.findings) {
+      const auto node = patient.desired().nodes.find(finding.subject);
+      if (node == patient.desired().nodes.end() || patient.foreign.contains(node->first)) continue;
+      const bool is_silent = is_unreachable(patient, node->first);
+      if (finding.verdict != (is_silent ? Health::unknown : Health::fail) || explained.size() == kMostNodes ||
+          !explained.insert(node->first).second)
+        continue;
+      if (const auto probe =
+              is_silent ? path_probe(patient, node->second) : daemons_probe(patient, node->second))
+        finding.evidence += visible_text(input.possible_causes({*probe}));
+    }
 }
 
 }  // namespace kiln::survey

@@ -122,21 +122,16 @@ void run_trials(const RunInput& desired, const Facts& facts, const Observe& obse
   std::vector<TrialResult> results{{try_processes}, {try_port_filters}, {try_transactions}, {try_datapaths},
                                    {try_tunnels},   {try_ipsec},        {try_interfaces},   {try_uplinks},
                                    {try_provider},  {try_ping_checks}};
-  const auto run_all = [&](const Facts& known, void (*run)(const TrialInput&, TrialResult&)) {
+  const auto with_input = [&](const Facts& known, const std::function<void(const TrialInput&)>& run) {
     std::vector<std::string> unplaced;  // the check `hosts` reports unreachable nodes
     const resources::Placement placement = resources::place(desired, known, unplaced);
     const resources::Context context(desired, placement, known);
     const Patient patient{context, seams.clock.now(), {}};
-    for (TrialResult& result : results) run({patient, checkup, observe, seams.random}, result);
+    run({patient, checkup, observe, seams.random});
   };
-  const auto run_once = [](const TrialInput& input, TrialResult& result) {
-    result.checks = result.trial(input);
-  };
-  const auto add_results = [&] {
-    for (TrialResult& result : results)
-      for (Examination& found : result.checks) add_trial_check(std::move(found), checkup);
-  };
-  run_all(facts, run_once);
+  with_input(facts, [&](const TrialInput& input) {
+    for (TrialResult& result : results) result.checks = result.trial(input);
+  });
   if (std::ranges::any_of(results, [](const TrialResult& result) { return !result.subjects().empty(); })) {
     std::vector<Probe> probes = doctor_probes(desired);
     std::erase_if(probes, [&](const Probe& probe) {
@@ -147,13 +142,14 @@ void run_trials(const RunInput& desired, const Facts& facts, const Observe& obse
     const Facts again = observe(probes);
     for (const auto& [probe, fact] : again.all())
       if (std::holds_alternative<Seen>(fact)) fresh.set(probe, fact);
-    run_all(fresh, repeat_trial);
+    with_input(fresh, [&](const TrialInput& input) {
+      for (TrialResult& result : results) repeat_trial(input, result);
+    });
   }
-  add_results();
-  if (checkup.verdict() < Health::unknown) return;
-  results = {{try_silent_hosts}, {try_host_causes}};
-  run_all(facts, run_once);
-  add_results();
+  for (TrialResult& result : results)
+    for (Examination& found : result.checks) add_trial_check(std::move(found), checkup);
+  if (checkup.verdict() >= Health::unknown)
+    with_input(facts, [&](const TrialInput& input) { add_host_causes(input, checkup); });
 }
 
 }  // namespace kiln::survey

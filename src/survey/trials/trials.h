@@ -52,9 +52,9 @@ std::vector<Examination> try_interfaces(const TrialInput& input);
 std::vector<Examination> try_uplinks(const TrialInput& input);
 std::vector<Examination> try_provider(const TrialInput& input);
 std::vector<Examination> try_ping_checks(const TrialInput& input);
-/// These run once, after the others, whose findings they try to explain.
-std::vector<Examination> try_silent_hosts(const TrialInput& input);
-std::vector<Examination> try_host_causes(const TrialInput& input);
+
+/// Extends the first finding of each node that fails or is unreachable with the possible causes on the hosts.
+void add_host_causes(const TrialInput& input, Checkup& checkup);
 
 /// Adds the results of all trials to `checkup`. Guests come and go meanwhile, so a trial with findings is
 /// repeated with fresh facts, and only the subjects that it finds both times are reported.

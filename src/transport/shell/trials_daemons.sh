@@ -54,13 +54,13 @@ try_processes() {
 $shown
 
 UNITS
-  deleted_sockets 2>/dev/null
+  deleted_sockets "$(printf '%s\n' "$shown" | sed -n 's/^MainPID=//p' | paste -sd '|')" 2>/dev/null
   return 0
 }
 
-# Established connections outlive the file of a socket.
+# deleted_sockets PID|…   established connections outlive the file of a socket
 deleted_sockets() {
-  ss -Hlx | grep -Eo ' (/var)?/run/(ovn|openvswitch)/[^ ]+' | while read -r path; do
+  ss -Hlxp | grep -E "pid=($1)," | grep -Eo ' (/var)?/run/[^ ]+' | while read -r path; do
     [ -e "$path" ] ||
       printf '%s\t%s\n' "restart the daemon that \`ss -lxp\` shows for it" "the socket $path was deleted, so nothing new can connect to it"
   done
@@ -96,7 +96,7 @@ process_limits() {
 # try_host_causes UNIT…   prints what may keep the daemons of these units from working, one a line
 try_host_causes() {
   shown=$(systemctl show -p DropInPaths,FragmentPath -- "$@") || return
-  { broken_programs; full_file_systems; interfering_jobs; printf '%s\n' "$shown" | unit_changes; } 2>/dev/null | head -n 6 | cut -c 1-300
+  { broken_programs; unusable_directories; interfering_jobs; printf '%s\n' "$shown" | unit_changes; changed_files; } 2>/dev/null | cut -c 1-300
 }
 
 broken_programs() {
@@ -106,9 +106,12 @@ broken_programs() {
   done
 }
 
-full_file_systems() {
+unusable_directories() {
   for directory in /run/ovn /run/openvswitch /var/lib/ovn /var/lib/openvswitch /var/log/ovn /var/log/openvswitch; do
     [ -d "$directory" ] || continue
+    if mountpoint -q "$directory" && [ -z "$(find "$directory/" -maxdepth 1 -type f -size +0)" ]; then
+      echo "an empty file system ($(findmnt -no SOURCE "$directory")) is mounted on $directory"
+    fi
     [ -w "$directory" ] || echo "$directory is read-only"
     stat -f -c '%a %c %d' "$directory" | awk -v at="$directory" '
       $1 == 0 { print "the file system of " at " is full" }
@@ -117,20 +120,32 @@ full_file_systems() {
 }
 
 interfering_jobs() {
-  grep -rlE '^[^#]*(stop|kill|restart|mask)\>.*\<(ovn-|ovs-|ovsdb|openvswitch|kiln-)' /etc/cron* /var/spool/cron /run/systemd/transient \
-    /etc/systemd/system | while read -r file; do
-    head -n 1 "$file" | grep -q '^# made by kiln' || echo "$file stops or restarts a daemon"
+  grep -rlE '^[^#]*\<(systemctl|service|p?kill(all)?)\>.*\<(ovn-(controller|northd|host|central|ovsdb)|ovs-vswitchd|ovsdb-server|openvswitch-switch|kiln-)' \
+    /etc/cron* /var/spool/cron /run/systemd/transient /etc/systemd/system | while read -r file; do
+    head -n 1 "$file" | grep -q '^# made by kiln' || ! grep -qE '\<(stop|p?kill(all)?|restart|mask)\>' "$file" ||
+      echo "$file stops or restarts a daemon"
   done
 }
 
-# Reads the paths of unit files, and prints the settings of those that are neither kiln's nor a package's. Commands and the
-# environment may hold secrets, so their values are left out.
+# Reads the paths of unit files, and prints the settings of those that are neither kiln's nor a package's. Only the values
+# of limits, confinement and dependencies are shown, because others may hold secrets.
 unit_changes() {
   tr '= ' '\n' | grep -E '^/(etc|run)/' | sort -u | while read -r file; do
     awk 'FNR == 1 && /^# made by kiln/ { exit }
-      /^[A-Z][A-Za-z]*=./ { if (/^(Exec|Env|SetCred|Standard)/) sub(/=.*/, ""); settings = settings ", " $0 }
+      { is_continued = continues; continues = /\\$/ }
+      !is_continued && /^[A-Z][A-Za-z]*=./ {
+        if (!/^(Limit|Memory|Tasks|CPU|IO|IPAddress|Private|Protect|Restrict|Requires|After|BindsTo|Conflicts|User=|Group=)/) sub(/=.*/, "")
+        settings = settings ", " $0
+      }
       END { if (settings) print FILENAME " sets" substr(settings, 2) }' "$file"
   done
+}
+
+# The newest files of the last day that are newer than all of kiln's.
+changed_files() {
+  newest=$(find /etc/kiln -type f -printf '%T@ %p\n' | sort -n | sed -n '$s/^[^ ]* //p')
+  find /etc -xdev -type f -newer "$newest" -mtime -1 ! -path '/etc/systemd/*' ! -path '/etc/openvswitch/*' ! -name '*-' \
+    -printf '%T@ %p was changed at %TF %TH:%TM\n' | sort -rn | sed -n '1,3s/^[^ ]* //p'
 }
 
 # try_https ADDRESS:PORT PATH [CA-FILE]   prints `status CODE`, or why there is no answer

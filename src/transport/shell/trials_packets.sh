@@ -63,6 +63,10 @@ obstacles_of_bridge() {
     case $(ovs-vsctl -t 2 get Bridge "$1" "$column") in '' | false | '[]') ;; *) echo "bridge $1 has $column set" ;; esac
   done
   obstacles_of_fdb "$1"
+  ovs-appctl -T 2 bond/show | awk '
+    /^---- / { bond = $2 }
+    /^lacp_status: configured/ { print "bond " bond " has no LACP partner" }
+    /^(member|slave) .*: disabled/ { print "bond " bond " has the disabled member " substr($2, 1, length($2) - 1) }'
   ovs-vsctl -t 2 list-ifaces "$1" | head -n 16 | while read -r port; do
     case $port in patch-*) columns='protected tag trunks' ;; *) columns='protected trunks' && obstacles_of_link "$port" ;; esac
     obstacles_of_ovs_port "$port"
@@ -85,7 +89,8 @@ obstacles_of_filter() {
     $1 == "set" { set = $2 }
     $1 == "chain" { set = "" }
     table != "inet kiln" && set && $0 ~ pattern && count++ < 3 { print "the nftables table `" table "` has it in the set `" set "`" }
-    table != "inet kiln" && (/policy drop/ || /drop|reject|nat |redirect| set |queue|tproxy/ && !/ hook |^table/ && $0 ~ pattern) {
+    table != "inet kiln" && (/policy drop/ || /drop|reject|nat |redirect| set |queue|tproxy/ && !/ hook |^table/ &&
+      ($0 ~ pattern || /drop|reject|redirect|dnat|queue|tproxy/ && !/port [{0-9]|addr [{0-9]|icmp|ct state invalid/)) {
       $1 = $1
       if (count++ < 3) print "the nftables table `" table "` has `" $0 "`"
     }'
@@ -97,6 +102,8 @@ obstacles_of_filter() {
 obstacles_of_port() {
   ss -Hltnp "sport = :${1%,*}" | grep -v "pid=$(systemctl show -P MainPID "${1#*,}")," |
     sed -n 's/.*(("\([^"]*\)",pid=\([0-9]*\).*/\1 (pid \2) listens on that port/p'
+  read -r first </proc/sys/net/ipv4/ip_unprivileged_port_start || return
+  [ "$first" -le "${1%,*}" ] || echo "net.ipv4.ip_unprivileged_port_start is $first"
 }
 
 obstacles_of_path() {
