@@ -160,7 +160,7 @@ state() {
     -- add Logical_Switch db acls @a @b
   on n1 ovn-nbctl --wait=hv sync
   run kiln doctor "$file"
-  for match in udp icmp4; do on n1 ovn-nbctl acl-del db from-lport 32000 "$match"; done
+  for match in udp icmp4; do on n1 ovn-nbctl --type=switch acl-del db from-lport 32000 "$match"; done
   [ "$status" = 0 ]
   shows "drops requests to DHCP: w-db1 on n2"
   shows "drops requests to the router 10.0.2.1: w-db1 on n2"

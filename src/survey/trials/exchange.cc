@@ -61,9 +61,12 @@ const Answers& Exchanges::ping(const Injection& at, const EchoRequest& request) 
                             .source_port = kIdentifier,
                             .destination_port = kIdentifier};
   const int bytes = request.target.width() / 8;
+  const std::string addresses =
+      hexadecimal(to_bytes(request.target.value, bytes) + to_bytes(request.source.value, bytes));
+  // A DHCP offer or a neighbour advertisement can have the same addresses as the reply.
   return add(at, checks::encode(frame), 0, 1,
-             (request.target.v6 ? "(.{12}).{12}86dd.{16}" : "(.{12}).{12}0800.{24}") +
-                 hexadecimal(to_bytes(request.target.value, bytes) + to_bytes(request.source.value, bytes)));
+             request.target.v6 ? "(.{12}).{12}86dd.{16}" + addresses + "81"
+                               : "(.{12}).{12}0800.{18}01.{4}" + addresses + "00");
 }
 
 const Answers& Exchanges::discover_dhcp(const Injection& at, Mac client) {
