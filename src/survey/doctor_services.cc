@@ -169,7 +169,7 @@ void note_closed_ports(const resources::Context& context, Examination& found) {
   std::vector<std::string> closed;
   std::vector<std::string> down;
   for (const network::Row& port : model.all(catalog::logical_switch_port())) {
-    if (port.manager() != network::Manager::provider || !port.flag("enabled") ||
+    if (port.manager() != network::Manager::provider || !port.flag("enabled") || !port.text("type").empty() ||
         std::ranges::none_of(network::ips_of(port), [&](const Ip& ip) { return inside.contains(ip.text()); }))
       continue;
     if (port.column("up").as_bool() != true)

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdint>
 
 #include "base/number.h"
@@ -71,8 +72,10 @@ void report_datapath(const NodeSpec& node, const std::string& line, Examination&
 /// those of any other program.
 bool may_have_edited_itself(const TrialInput& input, const HostName& host) {
   const Facts& facts = input.patient.facts();
-  return input.verdict_of("stale-chassis") == Health::fail ||
-         !facts.seen<FlowsSeen>(host, health::flows_look(resources::kIntegrationBridge))->refusal.empty() ||
+  for (const Examination& check : input.earlier.checks)
+    if (check.check == "stale-chassis" && std::ranges::count(check.findings, host, &Finding::subject) > 0)
+      return true;
+  return !facts.seen<FlowsSeen>(host, health::flows_look(resources::kIntegrationBridge))->refusal.empty() ||
          facts.seen<TextSeen>(host, resources::connection_status_look())->text.contains("not connected");
 }
 
@@ -94,8 +97,8 @@ std::vector<Examination> try_datapaths(const TrialInput& input) {
           found.notes.push_back("on " + probe.host +
                                 ", a manual change of flows cannot be told from those of ovn-controller");
       }
-  found.passed =
-      fmt::format("on {} chassis, br-int shows no manual change and conntrack has room", probes.size());
+  found.passed = fmt::format("on {} chassis, br-int shows no manual change and conntrack has room",
+                             probes.size() - found.notes.size());
   return {found};
 }
 

@@ -52,9 +52,12 @@ void add_host_causes(const TrialInput& input, Checkup& checkup) {
       if (finding.verdict != (is_silent ? Health::unknown : Health::fail) || explained.size() == kMostNodes ||
           !explained.insert(node->first).second)
         continue;
+      const std::size_t length = finding.evidence.size();
       if (const auto probe =
               is_silent ? path_probe(patient, node->second) : daemons_probe(patient, node->second))
         finding.evidence += visible_text(input.possible_causes({*probe}));
+      if (finding.evidence.size() > length)
+        finding.mend += "; undo a possible cause, unless it is older than the failure";
     }
 }
 

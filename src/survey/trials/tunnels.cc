@@ -76,7 +76,7 @@ class TunnelTrial {
       }
     for (const ProbeSize size : {kSmallProbe, kGuestProbe, kLinkProbe})
       if (size == kSmallProbe || !input_.has_findings("mtu")) report(size);
-    if (!tunnels_.findings.empty()) report_shared_macs(chassis);
+    if (tunnels_.verdict() == Health::fail) report_shared_macs(chassis);
     report_other_tunnels(chassis);
     summarise(chassis);
     return {tunnels_, mtu_};
@@ -246,8 +246,9 @@ class TunnelTrial {
         const ovsdb::Value& options = column(row, "options");
         const auto peer = by_ip.find(options.at("remote_ip").value_or(""));
         const std::string key = options.at("in_key").value_or(options.at("key").value_or("flow"));
-        if (peer != by_ip.end() && key != "flow" && !options.at("dst_port") &&
-            text_in(row, "type") == "geneve" && !health::is_meant(row))
+        if (peer != by_ip.end() && key != "flow" && options.at("dst_port").value_or("6081") == "6081" &&
+            std::ranges::count(node->encap.types, "geneve") > 0 && text_in(row, "type") == "geneve" &&
+            !health::is_meant(row))
           tunnels_.warn(
               node->name,
               fmt::format(

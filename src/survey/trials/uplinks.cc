@@ -286,8 +286,9 @@ class UplinkTrial {
          symptom + " from " + (is_active ? "" : "the standby gateway ") + hosts_in_short(hosts) +
              (answered.empty() ? "" : ", but it answers " + hosts_in_short(answered)) +
              input_.possible_causes({{first.at.host, obstacles_look({"bridge=" + first.at.bridge})}}),
-         first.small->count == kUplinkCopies ? "raise the MTU on the way to that router, or lower `mtu` of "
-                                               "the uplink (`gateway-mtu` for the provider)"
+         first.small->count == kUplinkCopies && answered.empty() && !segment.router_ports.empty()
+             ? "raise the MTU on the way to that router, or lower `mtu` of "
+               "the uplink (`gateway-mtu` for the provider)"
          : answered.empty() ? "check that router, and the VLAN and MTU of the switch ports on the way to it"
                             : "check the VLAN and MTU of the switch port that " + first.at.bridge + " on " +
                                   first.at.host + " is connected to"});

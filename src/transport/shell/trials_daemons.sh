@@ -120,10 +120,9 @@ unusable_directories() {
 }
 
 interfering_jobs() {
-  grep -rlE '^[^#]*\<(systemctl|service|p?kill(all)?)\>.*\<(ovn-(controller|northd|host|central|ovsdb)|ovs-vswitchd|ovsdb-server|openvswitch-switch|kiln-)' \
+  grep -rlE '^[^#]*\<(stop|p?kill(all)?|restart|mask) +(-[^ ]+ +)*\<(ovn-(controller|northd|host|central|ovsdb)|ovs-vswitchd|ovsdb-server|openvswitch-switch|kiln-)' \
     /etc/cron* /var/spool/cron /run/systemd/transient /etc/systemd/system | while read -r file; do
-    head -n 1 "$file" | grep -q '^# made by kiln' || ! grep -qE '\<(stop|p?kill(all)?|restart|mask)\>' "$file" ||
-      echo "$file stops or restarts a daemon"
+    head -n 1 "$file" | grep -q '^# made by kiln' || echo "$file stops or restarts a daemon"
   done
 }
 

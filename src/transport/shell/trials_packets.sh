@@ -63,8 +63,9 @@ obstacles_of_bridge() {
     case $(ovs-vsctl -t 2 get Bridge "$1" "$column") in '' | false | '[]') ;; *) echo "bridge $1 has $column set" ;; esac
   done
   obstacles_of_fdb "$1"
-  ovs-appctl -T 2 bond/show | awk '
+  ovs-appctl -T 2 bond/show | awk -v ports=" $(ovs-vsctl -t 2 list-ports "$1" | paste -sd ' ') " '
     /^---- / { bond = $2 }
+    !index(ports, " " bond " ") { next }
     /^lacp_status: configured/ { print "bond " bond " has no LACP partner" }
     /^(member|slave) .*: disabled/ { print "bond " bond " has the disabled member " substr($2, 1, length($2) - 1) }'
   ovs-vsctl -t 2 list-ifaces "$1" | head -n 16 | while read -r port; do
@@ -89,11 +90,13 @@ obstacles_of_filter() {
     $1 == "set" { set = $2 }
     $1 == "chain" { set = "" }
     table != "inet kiln" && set && $0 ~ pattern && count++ < 3 { print "the nftables table `" table "` has it in the set `" set "`" }
-    table != "inet kiln" && (/policy drop/ || /drop|reject|nat |redirect| set |queue|tproxy/ && !/ hook |^table/ &&
-      ($0 ~ pattern || /drop|reject|redirect|dnat|queue|tproxy/ && !/port [{0-9]|addr [{0-9]|icmp|ct state invalid/)) {
+    table != "inet kiln" && (/policy drop/ || /drop|reject|nat |redirect| set |queue|tproxy/ && !/ hook |^table|[{]$/) {
       $1 = $1
-      if (count++ < 3) print "the nftables table `" table "` has `" $0 "`"
-    }'
+      rule = "the nftables table `" table "` has `" $0 "`"
+      if (/policy drop/ || $0 ~ pattern) { if (count++ < 3) print rule }
+      else if (!broad && /drop|reject|redirect|dnat|queue|tproxy/ && !/(port|addr) [{@0-9]|icmp|invalid/) broad = rule
+    }
+    END { if (broad && !count) print broad }'
   obstacles_of_routing
   obstacles_of_kernel
   tc qdisc show | grep -E '^qdisc (netem|tbf|blackhole) ' | head -n 2 | sed 's/^/the host has the /'
