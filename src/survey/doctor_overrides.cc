@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/address.h"
@@ -138,11 +139,20 @@ class OverrideFinder {
       if (value.empty() || !applies(value) || std::ranges::count(own, std::string("options:") + key) > 0 ||
           (row.spec() != nullptr && !network::Row(*row.spec()).option(key).empty()))
         continue;
+      // A router without a gateway port may get its gateway by hand.
+      if (std::string_view(key) == "chassis" && !has_gateway_port(row)) continue;
       const std::string where = fmt::format("{} {}", row.kind->table, row.uuid.text());
       found_.warn(visible_text(health::provider_subject(row)),
                   fmt::format("options:{}={} was set outside kiln, and {}", key, visible_text(value), effect),
                   fmt::format("run `ovn-nbctl remove {} options {}`{}", where, key, health::or_meant(where)));
     }
+  }
+
+  bool has_gateway_port(const network::Row& router) const {
+    return std::ranges::any_of(
+        model_.children(router, catalog::logical_router_port()), [](const network::Row& port) {
+          return !port.column("ha_chassis_group").empty() || !port.column("gateway_chassis").empty();
+        });
   }
 
   void find_router_ports(const network::Row& router) {
