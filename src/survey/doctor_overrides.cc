@@ -15,6 +15,7 @@
 #include "health/live_network.h"
 #include "health/works_parts.h"
 #include "network/address_owners.h"
+#include "network/gateways.h"
 #include "network/ports.h"
 #include "resources/nb/rows.h"
 #include "rows/map_keys.h"
@@ -150,9 +151,8 @@ class OverrideFinder {
 
   bool has_gateway_port(const network::Row& router) const {
     return std::ranges::any_of(
-        model_.children(router, catalog::logical_router_port()), [](const network::Row& port) {
-          return !port.column("ha_chassis_group").empty() || !port.column("gateway_chassis").empty();
-        });
+        model_.children(router, catalog::logical_router_port()),
+        [&](const network::Row& port) { return network::is_gateway_port(model_, port); });
   }
 
   void find_router_ports(const network::Row& router) {
