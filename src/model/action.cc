@@ -80,6 +80,13 @@ std::string describe(const Action& action) {
     std::string operator()(const RemoveProviderFiles&) const {
       return "delete the files of the network provider";
     }
+    std::string operator()(const LinkFile& act) const { return "link " + act.path + " to " + act.target; }
+    std::string operator()(const SetIncusOption& act) const {
+      return "set " + act.key + " of Incus to " + act.value;
+    }
+    std::string operator()(const RestartClient& act) const {
+      return "restart " + join(act.units, ", ") + " if running";
+    }
     std::string operator()(const ConfigureBgp& act) const { return "configure " + act.daemon; }
     std::string operator()(const ReleaseBgp& act) const {
       return "restore the previous configuration of " + act.daemon;

@@ -459,13 +459,55 @@ struct RemoveProviderFiles {
   bool operator==(const RemoveProviderFiles&) const = default;
 };
 
-using Action = LargeVariant<
-    std::variant<WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority,
-                 WriteTrust, IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl, LeaveDatabase,
-                 RetireDatabase, KickMember, RemoveCertificate, RecreateDatabase, HandOver, Reboot,
-                 AdoptDatabase, RemoveKept, RemoveAddress, ConvertDatabase, CopyFile, IndexPackages, ArmGuard,
-                 DisarmGuard, RollBack, RenewAuthority, SetMode, LinkCertificate, LoadPolicy, ConfigureBgp,
-                 ReleaseBgp, SetSystemUser, WriteSecret, RemoveProviderFiles>>;
+/// Creates or replaces a symbolic link. It fails if something else is at the path.
+struct LinkFile {
+  static constexpr const char* kType = "link-file";
+  std::string path;
+  std::string target;
+
+  static void fields(auto& visit, auto& it) {
+    visit({"path"}, it.path);
+    visit({"target"}, it.target);
+  }
+  bool operator==(const LinkFile&) const = default;
+};
+
+/// Sets a server option of Incus, which all members of an Incus cluster share.
+struct SetIncusOption {
+  static constexpr const char* kType = "set-incus-option";
+  std::string key;
+  std::string value;
+
+  static void fields(auto& visit, auto& it) {
+    visit({"key"}, it.key);
+    visit({"value"}, it.value);
+  }
+  bool operator==(const SetIncusOption&) const = default;
+};
+
+/// Restarts those of a client's units that run, unless they have loaded its current files and settings. It
+/// then records `settings` and the digests of the files in `directory`/loaded.
+struct RestartClient {
+  static constexpr const char* kType = "restart-client";
+  std::string directory;
+  std::vector<std::string> units;
+  std::string settings;
+
+  static void fields(auto& visit, auto& it) {
+    visit({"directory", "the directory of the client's certificate"}, it.directory);
+    visit({"units"}, it.units);
+    visit({.name = "settings", .many_lines = true}, it.settings);
+  }
+  bool operator==(const RestartClient&) const = default;
+};
+
+using Action = LargeVariant<std::variant<
+    WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority, WriteTrust,
+    IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl, LeaveDatabase, RetireDatabase,
+    KickMember, RemoveCertificate, RecreateDatabase, HandOver, Reboot, AdoptDatabase, RemoveKept,
+    RemoveAddress, ConvertDatabase, CopyFile, IndexPackages, ArmGuard, DisarmGuard, RollBack, RenewAuthority,
+    SetMode, LinkCertificate, LoadPolicy, ConfigureBgp, ReleaseBgp, SetSystemUser, WriteSecret,
+    RemoveProviderFiles, LinkFile, SetIncusOption, RestartClient>>;
 
 /// One line without secrets: "write /etc/kiln/ovn.env", "restart ovn-northd.service".
 std::string describe(const Action& action);

@@ -125,12 +125,31 @@ template <typename Visitor>
 void describe(Visitor& visit, ClientSpec& client) {
   visit({.name = "node",
          .doc = "Node on which the client's key is created, in /etc/kiln/pki/client-NAME. Set `services = "
-                "[]` on a node that runs nothing else.",
+                "[]` on a node that runs nothing else. Either `node` or `nodes` is required.",
          .format = Format::node_name,
          .reference = "nodes",
-         .example = "\"n1\"",
-         .required = true},
+         .example = "\"n1\""},
         client.node);
+  visit({.name = "nodes",
+         .doc = "Several nodes, each with its own key, or `all`. For Incus, `all` means all chassis.",
+         .format = Format::node_name,
+         .minimum = 1,
+         .example = R"(["n1", "n2"])",
+         .or_one = true,
+         .takes_ranges = true},
+        client.nodes);
+  visit({.name = "type",
+         .doc = "With `incus`, kiln also links the TLS files into /etc/ovn, sets "
+                "`network.ovn.northbound_connection`, and restarts Incus after a change.",
+         .choices = {"generic", "incus"},
+         .example = R"("incus")"},
+        client.type);
+  visit({.name = "restart",
+         .doc = "systemd units to restart after the client's certificate, the CA or the database addresses "
+                "change. The nodes restart them one at a time. A stopped unit stays stopped.",
+         .example = R"(["neutron-server.service"])",
+         .or_one = true},
+        client.restart);
   visit({.name = "user",
          .doc = "User who owns the key on that node.",
          .format = Format::user,

@@ -53,6 +53,7 @@ std::string describe(const Look& look) {
     std::string operator()(const BgpLook& at) const { return "BGP sessions of " + at.daemon; }
     std::string operator()(const RelayLook&) const { return "the southbound relay"; }
     std::string operator()(const ProviderLook&) const { return "the network provider"; }
+    std::string operator()(const IncusLook&) const { return "the OVN settings of Incus"; }
     std::string operator()(const ProgramLook&) const { return "the files of this program"; }
     std::string operator()(const TrialLook& at) const { return "the test `" + at.name + '`'; }
     std::string operator()(const SecretLook&) const { return "a secret"; }

@@ -258,12 +258,18 @@ struct RelayLook {
   auto operator<=>(const RelayLook&) const = default;
 };
 
+/// The TLS files in /etc/ovn and the OVN settings of Incus, as the text of shell/clients.sh. It does not
+/// start Incus.
+struct IncusLook {
+  auto operator<=>(const IncusLook&) const = default;
+};
+
 using Look = LargeVariant<std::variant<
     FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook, RowsLook, RaftLook,
     AppctlLook, NamespaceLook, ServedCertificateLook, PingLook, DatabaseLogLook, LogLook, DatabaseCheckLook,
     ListenersLook, FlowsLook, PackagesLockLook, PortsLook, ReleaseLook, UpgradeLook, UnattendedLook,
     FirewallLook, ModesLook, FolderLook, RoleLook, FirewalldLook, WrongKeysLook, VrfLook, BgpLook, SecretLook,
-    HandshakeLook, ProviderLook, ProgramLook, RelayLook, OtherSoftwareLook, TrialLook>>;
+    HandshakeLook, ProviderLook, ProgramLook, RelayLook, OtherSoftwareLook, TrialLook, IncusLook>>;
 std::strong_ordering operator<=>(const Look& left, const Look& right);
 
 /// Where and how to look.

@@ -197,6 +197,12 @@ struct ClientSpec {
   std::string common_name;           ///< "" = "<name>.client"
   std::optional<int> lifetime_days;  ///< unset: that of all leaves
   Places places;
+  std::vector<std::string> nodes = {};  ///< instead of `node`; {"all"} as written
+  std::string type = "generic";
+  std::vector<std::string> restart = {};  ///< systemd units
+
+  bool is_incus() const { return type == "incus"; }
+  bool is_on_all_nodes() const { return nodes.size() == 1 && nodes.front() == "all"; }
 };
 
 /// A daemon's key and certificate that somebody else keeps on its node.

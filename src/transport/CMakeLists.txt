@@ -7,7 +7,7 @@ kiln_layer(transport RANK 5
     ssh_options_test.cc ssh_transport_test.cc unreached_test.cc connection_pool_test.cc prefetched_test.cc connection_test.cc
     ../ovsdb/ovsdb_server_for_test.cc)
 kiln_shell(transport
-  certificates convert_database copy_database copy_folder database_files drill environment farewell firewalld bgp_daemon look_bgp greeting guard index_packages install_packages lease look_daemons
+  certificates clients convert_database copy_database copy_folder database_files drill environment farewell firewalld bgp_daemon look_bgp greeting guard index_packages install_packages lease look_daemons
   look_database_check look_databases look_files look_firewall look_flows look_host look_listeners look_log look_warnings look_modes look_network look_other_software look_packages look_release look_units members os_release relay
   look_relay provider remove_address remove_file sections server_runs support swap_claim tools transact units write_file
   trials_daemons trials_packets)

@@ -137,6 +137,16 @@ struct Body {
   std::string operator()(const RemoveProviderFiles&) const {
     return std::string(shell::provider) + "remove_provider_files";
   }
+  std::string operator()(const LinkFile& act) const {
+    return std::string(shell::clients) + "link_file" + quote_words({act.path, act.target});
+  }
+  std::string operator()(const SetIncusOption& act) const {
+    return std::string(shell::clients) + "set_incus_option" + quote_words({act.key, act.value});
+  }
+  std::string operator()(const RestartClient& act) const {
+    return std::string(shell::write_file) + shell::units + shell::clients + "restart_client" +
+           quote_words({act.directory, escape_for_printf(act.settings)}) + quote_words(act.units);
+  }
   std::string operator()(const WriteSecret&) const { return {}; }
   std::string operator()(const ConfigureBgp&) const { return {}; }
   std::string operator()(const ReleaseBgp& act) const {

@@ -289,6 +289,8 @@ void add_look(Builder& builder, const Look& look) {
                       "look_at_provider",
                       quote_words({at->address, std::to_string(at->port), at->program})},
                      read_text);
+  if (std::holds_alternative<IncusLook>(look))
+    builder.add_look(look, {{shell::clients}, "look_at_incus", ""}, read_text);
   if (const auto* at = std::get_if<RelayLook>(&look)) builder.add_look(look, relay_call(*at), read_text);
   if (std::holds_alternative<FirewallLook>(look))
     builder.add_look(look, {{shell::look_firewall}, "look_at_firewall", ""}, read_text);

@@ -1,6 +1,7 @@
 #include "resources/paths.h"
 #include "support/fake_authority.h"
 #include "support/fake_bgp.h"
+#include "support/fake_clients.h"
 #include "support/fake_cluster.h"
 #include "support/fake_daemon.h"
 #include "support/fake_provider.h"
@@ -43,6 +44,7 @@ Result<Outcome> FakeCluster::issue_certificate(FakeHost& host, const IssueCertif
   // The switch of the symbolic link changes both at once, and daemons read both again.
   host.files[action.directory + "/cert.pem"] = {.content = leaf, .mode = 0644, .owner = "root"};
   host.files[action.directory + "/key.pem"] = {.content = {}, .mode = 0600, .owner = action.owner};
+  host.files.erase(action.directory + "/loaded");
   for (auto& [name, unit] : host.units)
     for (const std::string& word : unit.command_line)
       if (word == "--certificate=" + action.directory + "/cert.pem") unit.certificate = leaf;
@@ -169,6 +171,11 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
               std::erase_if(host.files, [](const auto& file) { return is_provider_file(file.first); }) > 0,
           .detail = {}};
     }
+    Result<Outcome> operator()(const LinkFile& act) const {
+      return write(host, act.path, act.target, kLinkMode);
+    }
+    Result<Outcome> operator()(const SetIncusOption& act) const { return set_incus_option(host, act); }
+    Result<Outcome> operator()(const RestartClient& act) const { return restart_client(host, act); }
     Result<Outcome> operator()(const ConfigureBgp& act) const {
       KILN_TRY(configure_bgp(host, act));
       return Outcome{};
@@ -200,6 +207,7 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
       return cluster.raft(act.database).kick(host.name, act);
     }
     Result<Outcome> operator()(const RemoveCertificate& act) const {
+      host.files.erase(act.directory + "/loaded");
       const bool there = host.files.erase(act.directory + "/key.pem") > 0;
       return Outcome{.changed = host.files.erase(act.directory + "/cert.pem") > 0 || there, .detail = {}};
     }

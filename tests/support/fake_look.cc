@@ -5,6 +5,7 @@
 #include "resources/daemon_status.h"
 #include "support/fake_authority.h"
 #include "support/fake_bgp.h"
+#include "support/fake_clients.h"
 #include "support/fake_cluster.h"
 #include "support/fake_daemon.h"
 #include "support/fake_firewall.h"
@@ -204,6 +205,7 @@ Fact FakeCluster::see(const HostName& name, const Look& look) {
     Fact operator()(const ProviderLook&) const {
       return see_provider(host, cluster.network_.provider_has_database(host));
     }
+    Fact operator()(const IncusLook&) const { return see_incus(host); }
     Fact operator()(const RelayLook&) const { return cluster.network_.relay_status(host); }
     Fact operator()(const FirewallLook&) const { return see_firewall(host); }
     Fact operator()(const OtherSoftwareLook&) const { return TextSeen{}; }

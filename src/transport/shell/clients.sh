@@ -1,0 +1,65 @@
+# The programs of [clients].
+# shellcheck disable=SC2154 # patience is set by the script that calls a look
+
+# look_at_incus   lines:
+#
+#     link PATH TARGET     for each TLS file of Incus that is a symbolic link
+#     file PATH            for each one that is something else
+#     state STATE          missing, stopped, idle (its socket starts it on demand) or running
+#     northbound REMOTES   if it runs
+#     override KEY         for each option that Incus prefers to a TLS file; the value may be a secret
+look_at_incus() {
+  for file in /etc/ovn/key_host /etc/ovn/cert_host /etc/ovn/ovn-central.crt; do
+    if [ -L "$file" ]; then
+      printf 'link %s %s\n' "$file" "$(readlink -- "$file")"
+    elif [ -e "$file" ]; then
+      printf 'file %s\n' "$file"
+    fi
+  done
+  if ! command -v incus >/dev/null; then
+    echo 'state missing'
+  elif systemctl --quiet is-active incus.service; then
+    remotes=$(timeout "$patience" incus --force-local config get network.ovn.northbound_connection 2>&1) ||
+      { echo "Incus does not answer: ${remotes:-timed out}" && return 1; }
+    printf 'state running\nnorthbound %s\n' "$remotes"
+    timeout "$patience" incus --force-local config show |
+      sed -n 's/^  \(network\.ovn\.\(ca_cert\|client_cert\|client_key\)\):.*/override \1/p'
+  elif systemctl --quiet is-active incus.socket; then
+    echo 'state idle'
+  else
+    echo 'state stopped'
+  fi
+}
+
+# link_file PATH TARGET
+link_file() {
+  [ "$(readlink -- "$1")" != "$2" ] || exit 10
+  [ -L "$1" ] || [ ! -e "$1" ] || { echo "$1 exists and is not a symbolic link" >&2; exit 1; }
+  umask 022
+  mkdir -p -- "${1%/*}"
+  ln -sfn -- "$2" "$1.kiln-new"
+  mv -fT -- "$1.kiln-new" "$1"
+}
+
+# set_incus_option KEY VALUE
+set_incus_option() {
+  [ "$(timeout 120 incus --force-local config get "$1")" != "$2" ] || exit 10
+  timeout 120 incus --force-local config set "$1=$2" || { echo "Incus did not accept $1" >&2; exit 1; }
+}
+
+# restart_client DIRECTORY SETTINGS UNIT…   SETTINGS as printf(1) has it for %b
+#
+# The record is written last, so a run that is killed before it restarts the units again.
+restart_client() {
+  certificate=$(sha256sum <"$1/cert.pem")
+  trusted=$(sha256sum </etc/kiln/pki/ca.pem)
+  record=$1/loaded
+  loaded="${2}certificate ${certificate%% *}\ntrusted-ca ${trusted%% *}\n"
+  if printf %b "$loaded" | cmp -s - "$record"; then exit 10; fi
+  shift 2
+  for unit; do
+    # One that has failed may have failed for lack of these files.
+    [ "$(systemctl show -p ActiveState --value -- "$unit")" = inactive ] || start_unit restart "$unit"
+  done
+  write_file "$record" 644 "$loaded"
+}
