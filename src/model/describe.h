@@ -440,6 +440,11 @@ void describe(Visitor& visit, NodeSpec& node) {
                .doc = "BGP settings of this node. They override [bgp].",
                .example = "{ interfaces = [\"eth2\"] }"},
               node.bgp);
+  visit.table({.name = "podman",
+               .doc = "Logical networks for the containers of this node. kiln installs a netavark plug-in, "
+                      "but not podman.",
+               .example = R"({ networks = ["web"] })"},
+              node.podman);
   visit.map({.name = "certs",
              .doc = "Keys and certificates that already exist on the node, by the daemon name that `kiln "
                     "certs` shows. kiln checks them but never renews them.",

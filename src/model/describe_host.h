@@ -71,6 +71,18 @@ void describe(Visitor& visit, BridgeSpec& bridge) {
   visit(description_field(), FreeText{});
 }
 
+template <typename Visitor>
+void describe(Visitor& visit, PodmanSpec& podman) {
+  visit({.name = "networks",
+         .doc = "Switches that become podman networks of the same name. A container gets the port that has "
+                "the container's name.",
+         .format = Format::network_name,
+         .reference = "switches",
+         .example = R"(["web"])",
+         .or_one = true},
+        podman.networks);
+}
+
 /// `controller-options` of a node. Its keys are those that `kiln import` reads.
 const Field& controller_options_field();
 

@@ -1,5 +1,7 @@
 #include "model/look.h"
 
+#include "base/text.h"
+
 namespace kiln {
 
 // Here and not in the header: the comparison of a variant is long to compile.
@@ -46,6 +48,7 @@ std::string describe(const Look& look) {
     std::string operator()(const UpgradeLook&) const { return "available package upgrades"; }
     std::string operator()(const ModesLook&) const { return "file permissions"; }
     std::string operator()(const FolderLook& at) const { return "directory " + at.path; }
+    std::string operator()(const DigestsLook& at) const { return "the files in " + join(at.paths, ", "); }
     std::string operator()(const RoleLook& at) const { return "the RBAC role at " + at.address; }
     std::string operator()(const FirewalldLook&) const { return "firewalld"; }
     std::string operator()(const WrongKeysLook&) const { return "certificate keys"; }

@@ -264,12 +264,22 @@ struct IncusLook {
   auto operator<=>(const IncusLook&) const = default;
 };
 
-using Look = LargeVariant<std::variant<
-    FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook, RowsLook, RaftLook,
-    AppctlLook, NamespaceLook, ServedCertificateLook, PingLook, DatabaseLogLook, LogLook, DatabaseCheckLook,
-    ListenersLook, FlowsLook, PackagesLockLook, PortsLook, ReleaseLook, UpgradeLook, UnattendedLook,
-    FirewallLook, ModesLook, FolderLook, RoleLook, FirewalldLook, WrongKeysLook, VrfLook, BgpLook, SecretLook,
-    HandshakeLook, ProviderLook, ProgramLook, RelayLook, OtherSoftwareLook, TrialLook, IncusLook>>;
+/// A line "SHA-256 MODE MARKED PATH" for each of `paths` that is a file, and for each file directly in one
+/// that is a directory. MODE is octal. MARKED is `yes` if the file contains `mark` and that is not empty,
+/// else `no`.
+struct DigestsLook {
+  std::vector<std::string> paths;
+  std::string mark = {};
+  auto operator<=>(const DigestsLook&) const = default;
+};
+
+using Look = LargeVariant<
+    std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
+                 RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
+                 DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook, PackagesLockLook,
+                 PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook, ModesLook, FolderLook,
+                 RoleLook, FirewalldLook, WrongKeysLook, VrfLook, BgpLook, SecretLook, HandshakeLook,
+                 ProviderLook, ProgramLook, RelayLook, OtherSoftwareLook, TrialLook, DigestsLook, IncusLook>>;
 std::strong_ordering operator<=>(const Look& left, const Look& right);
 
 /// Where and how to look.

@@ -286,6 +286,12 @@ struct BgpSpec {
   bool advertises(std::string_view what) const;
 };
 
+/// The networks that podman's containers on a node can join.
+struct PodmanSpec {
+  std::vector<std::string> networks;  ///< keys of logical switches; empty: the node gets no plug-in
+  Places places;
+};
+
 struct NodeSpec {
   std::string name;
   int order = 0;  ///< place in the file, from 0
@@ -303,6 +309,7 @@ struct NodeSpec {
   std::map<std::string, BridgeSpec> bridges;
   TextMap controller_options = {};  ///< keys of Open_vSwitch external_ids
   BgpSpec bgp;
+  PodmanSpec podman = {};
   std::map<std::string, OwnCertificateSpec> certs;  ///< by daemon
   LoggingSpec logging;                              ///< comes over [logging]
   SshSpec ssh;                                      ///< [ssh] with the node's own over it

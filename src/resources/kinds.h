@@ -45,6 +45,7 @@ void make_bgp_daemons(const Context& context, Resources& resources);
 void make_provider_users(const Context& context, Resources& resources);
 void make_provider_gateways(const Context& context, Resources& resources);
 void make_providers(const Context& context, Resources& resources);
+void make_podman(const Context& context, Resources& resources);
 void make_nodes(const Context& context, Resources& resources);
 void make_deployment(const Context& context, Resources& resources);
 
@@ -63,6 +64,7 @@ std::vector<Probe> marks_of_openvswitch(const HostName& node);
 std::vector<Probe> marks_of_chassis(const HostName& node);
 std::vector<Probe> marks_of_provider_user(const HostName& node);
 std::vector<Probe> marks_of_provider(const HostName& node);
+std::vector<Probe> marks_of_podman(const HostName& node);
 std::vector<Probe> marks_of_logging(const HostName& node);
 std::vector<Probe> marks_of_workloads(const HostName& node);
 

@@ -269,6 +269,10 @@ void add_look(Builder& builder, const Look& look) {
     builder.add_look(look, {{shell::look_modes}, "look_at_modes", ""}, read_text);
   if (const auto* at = std::get_if<FolderLook>(&look))
     builder.add_look(look, {{shell::look_files}, "look_at_folder", quote_words({at->path})}, read_text);
+  if (const auto* at = std::get_if<DigestsLook>(&look))
+    builder.add_look(
+        look, {{shell::look_files}, "look_at_digests", quote_words({at->mark}) + quote_words(at->paths)},
+        read_text);
   if (const auto* at = std::get_if<RoleLook>(&look))
     builder.add_look(look, {{shell::look_network}, "look_at_role", quote_words({at->address})}, read_text);
   if (const auto* at = std::get_if<HandshakeLook>(&look))

@@ -1,3 +1,5 @@
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/text.h"
@@ -31,6 +33,21 @@ Fact see_upgrade(const FakeHost& host, const UpgradeLook& look) {
       text += "Inst " + there->first + " [" + there->second + "] (" + found + " lab [amd64])\n";
   }
   return text.empty() ? Fact(Absent{}) : Fact(TextSeen{text});
+}
+
+/// The content of a copied file is its digest already.
+Fact see_digests(const FakeHost& host, const DigestsLook& look) {
+  std::string text;
+  for (const auto& [path, file] : host.files) {
+    if (std::ranges::count(look.paths, path) +
+            std::ranges::count(look.paths, path.substr(0, path.rfind('/'))) ==
+        0)
+      continue;
+    text += fmt::format(
+        "{} {:o} {} {}\n", path.starts_with("/usr/local/lib/") ? file.content : pki::sha256(file.content),
+        file.mode, !look.mark.empty() && file.content.contains(look.mark) ? "yes" : "no", path);
+  }
+  return TextSeen{text};
 }
 
 Fact see_release(const FakeHost& host) {
@@ -184,6 +201,7 @@ Fact FakeCluster::see(const HostName& name, const Look& look) {
           names.insert(split(path.substr(of.path.size() + 1), '/').front());
       return TextSeen{join({names.begin(), names.end()}, "\n")};
     }
+    Fact operator()(const DigestsLook& of) const { return see_digests(host, of); }
     Fact operator()(const HandshakeLook& of) const {
       for (const auto& [from, to] : cluster.network_.firewall)
         if (from == host.name && cluster.hosts_.at(to).has_address(of.address)) return Unknown{"no answer"};

@@ -41,3 +41,19 @@ look_at_folder() {
   [ ! -e "$1" ] || { [ -r "$1" ] && [ -x "$1" ]; } || { echo "cannot list $1" >&2; return 1; }
   for file in "$1"/*; do [ ! -e "$file" ] || printf '%s\n' "${file##*/}"; done
 }
+
+# look_at_digests MARK PATH…   a line "SHA-256 MODE yes|no PATH" for each file, and each file in a directory
+look_at_digests() {
+  mark=$1
+  shift
+  for path; do
+    [ ! -d "$path" ] || { [ -r "$path" ] && [ -x "$path" ]; } || { echo "cannot list $path" >&2; return 1; }
+    for file in "$path" "$path"/*; do
+      [ -f "$file" ] || continue
+      digest=$(sha256sum <"$file") && mode=$(stat -L -c %a -- "$file") || return 1
+      marked=no
+      if [ -n "$mark" ] && grep -qIF -e "$mark" -- "$file"; then marked=yes; fi
+      printf '%s %s %s %s\n' "${digest%% *}" "$mode" "$marked" "$file"
+    done
+  done
+}
