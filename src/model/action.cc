@@ -80,7 +80,9 @@ std::string describe(const Action& action) {
     std::string operator()(const RemoveProviderFiles&) const {
       return "delete the files of the network provider";
     }
-    std::string operator()(const LinkFile& act) const { return "link " + act.path + " to " + act.target; }
+    std::string operator()(const LinkFile& act) const {
+      return act.target.empty() ? "delete the link " + act.path : "link " + act.path + " to " + act.target;
+    }
     std::string operator()(const SetIncusOption& act) const {
       return "set " + act.key + " of Incus to " + act.value;
     }

@@ -459,7 +459,7 @@ struct RemoveProviderFiles {
   bool operator==(const RemoveProviderFiles&) const = default;
 };
 
-/// Creates or replaces a symbolic link. It fails if something else is at the path.
+/// Creates or replaces a symbolic link, but nothing else. An empty `target` deletes a link into /etc/kiln.
 struct LinkFile {
   static constexpr const char* kType = "link-file";
   std::string path;

@@ -44,7 +44,6 @@ Result<Outcome> FakeCluster::issue_certificate(FakeHost& host, const IssueCertif
   // The switch of the symbolic link changes both at once, and daemons read both again.
   host.files[action.directory + "/cert.pem"] = {.content = leaf, .mode = 0644, .owner = "root"};
   host.files[action.directory + "/key.pem"] = {.content = {}, .mode = 0600, .owner = action.owner};
-  host.files.erase(action.directory + "/loaded");
   for (auto& [name, unit] : host.units)
     for (const std::string& word : unit.command_line)
       if (word == "--certificate=" + action.directory + "/cert.pem") unit.certificate = leaf;
@@ -172,7 +171,9 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
           .detail = {}};
     }
     Result<Outcome> operator()(const LinkFile& act) const {
-      return write(host, act.path, act.target, kLinkMode);
+      if (!act.target.empty()) return write(host, act.path, act.target, kLinkMode);
+      if (host.content(act.path).starts_with("/etc/kiln/")) return (*this)(RemoveFile{act.path});
+      return Outcome{.changed = false, .detail = {}};
     }
     Result<Outcome> operator()(const SetIncusOption& act) const { return set_incus_option(host, act); }
     Result<Outcome> operator()(const RestartClient& act) const { return restart_client(host, act); }

@@ -31,8 +31,11 @@ look_at_incus() {
   fi
 }
 
-# link_file PATH TARGET
+# link_file PATH TARGET   without a TARGET, it deletes a link into /etc/kiln
 link_file() {
+  if [ -z "$2" ]; then
+    case $(readlink -- "$1") in /etc/kiln/*) exec rm -- "$1" ;; *) exit 10 ;; esac
+  fi
   [ "$(readlink -- "$1")" != "$2" ] || exit 10
   [ -L "$1" ] || [ ! -e "$1" ] || { echo "$1 exists and is not a symbolic link" >&2; exit 1; }
   umask 022
