@@ -4,7 +4,7 @@ kiln_layer(config RANK 5
     checks/anchors.cc checks/check.cc checks/check_bgp.cc checks/check_bgp_links.cc checks/check_central.cc checks/check_encap.cc
     checks/check_filters.cc checks/check_logging.cc checks/check_maintenance.cc checks/check_network.cc
     checks/check_nodes.cc checks/check_packages.cc checks/check_references.cc checks/check_routers.cc
-    checks/check_trust.cc checks/check_unattended.cc checks/check_underlay.cc checks/check_workloads.cc
+    checks/check_trust.cc checks/check_clients.cc checks/check_unattended.cc checks/check_underlay.cc checks/check_workloads.cc
    
    
     checks/check_relays.cc checks/check_table_limits.cc

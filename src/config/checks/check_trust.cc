@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "config/checks/check.h"
+#include "config/checks/check_clients.h"
 #include "model/certified.h"
 
 // The authority: can its key be encrypted, and does it outlive what it signs?
@@ -43,6 +44,7 @@ void check_own_certificate(const std::string& daemon, const OwnCertificateSpec& 
 
 void check_trust(const Desired& desired, Diags& diags) {
   for (const auto& [name, client] : desired.clients) check_client(client, desired, diags);
+  check_client_services(desired, diags);
   for (const auto& [name, node] : desired.nodes)
     for (const auto& [daemon, own] : node.certs) check_own_certificate(daemon, own, diags);
   const CaSpec& ca = desired.ca;

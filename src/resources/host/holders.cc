@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "model/certified.h"
+#include "model/clients.h"
 #include "resources/paths.h"
 
 namespace kiln::resources {
@@ -10,7 +11,9 @@ namespace kiln::resources {
 std::vector<std::string> clients_on(const Desired& desired, const HostName& node) {
   std::vector<std::string> names;
   for (const auto& [name, client] : desired.clients)
-    if (client.node == node && desired.nodes.at(node).stays()) names.push_back(kClientPrefix + name);
+    if (desired.nodes.contains(node) && runs_on(client, desired.nodes.at(node)) &&
+        desired.nodes.at(node).stays())
+      names.push_back(kClientPrefix + name);
   return names;
 }
 
