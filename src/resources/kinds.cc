@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "resources/bgp/bgp.h"
+#include "resources/clients/clients.h"
 #include "resources/context.h"
 #include "resources/host/authority.h"
 #include "resources/host/logging.h"
@@ -237,6 +238,26 @@ std::vector<Kind> kinds_by_hand() {
        .marks_on = [](const HostName& node) { return std::vector<Probe>{{node, open_vswitch_look()}}; },
        .no_loss = any,
        .telling = {"external_ids:ovn-bridge-mappings"}},
+      {.name = kIncusKind,
+       .ids = "incus/NODE",
+       .what = "The links through which Incus finds its key, its certificate and the CA.",
+       .from = "`[clients.NAME] type`",
+       .holds =
+           "`key_host`, `cert_host` and `ovn-central.crt` in `/etc/ovn`; `/etc/kiln/incus`, which records "
+           "that kiln manages them.",
+       .make = make_incus_links,
+       .marks_on = marks_of_incus,
+       .no_loss = any},
+      {.name = kClientServiceKind,
+       .ids = "client-service/NODE/NAME",
+       .what = "The units of a client, which restart after its certificate, the trusted CAs or the database "
+               "addresses change. The nodes restart one at a time.",
+       .from = "`[clients.NAME] restart`, `type`",
+       .holds = "`/etc/kiln/pki/client-NAME/loaded`, which records what the units have loaded; "
+                "`network.ovn.northbound_connection` of Incus.",
+       .make = make_client_services,
+       .no_loss = any,
+       .telling = {"units"}},
       {.name = "modes",
        .ids = "modes/NODE",
        .what = "File permissions that stop other users of a node from changing kiln's files or reading a "

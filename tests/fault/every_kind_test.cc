@@ -52,6 +52,8 @@ const std::map<std::string, Edit>& edits() {
 /// those; and guard.bats the one that no file asks for. What the fake does not play is in confined.bats,
 /// firewalld.bats, bgp.bats and hardened.bats. provider_test.cc has the gateways of the provider.
 const std::set<std::string> kNeverAlone = {"provider-gateways",
+                                           "client-service",  // these two need Incus: clients_test.cc
+                                           "incus",
                                            "authority",
                                            "certificate",
                                            "chassis",

@@ -3,6 +3,7 @@
 #include "model/step_role.h"
 #include "resources/central/central.h"
 #include "resources/central/quorum_needed.h"
+#include "resources/clients/clients.h"
 #include "resources/provider/provider.h"
 #include "resources/relay/relay.h"
 #include "resources/resources.h"
@@ -42,6 +43,10 @@ class UnwantedDatabase : public Resource {
       if (!survivors_.empty() || !context.placement.has(other->name, "chassis"))
         needs_.push_back(last(chassis_id(other->name), told));
       needs_.push_back(last(client_id(other->name), told));
+      for (Need& need : needs_of_client_services(context, other->name, told)) {
+        need.step = kLeave;
+        if (!survivors_.empty()) needs_.push_back(std::move(need));
+      }
       if (database == Database::northbound) needs_.push_back(last(provider_id(other->name), told));
       if (database == Database::southbound) needs_.push_back(last(relay_id(other->name), told));
     }

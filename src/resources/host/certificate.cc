@@ -11,6 +11,7 @@
 #include "pki/certificate.h"
 #include "pki/subject.h"
 #include "resources/central/central.h"
+#include "resources/clients/clients.h"
 #include "resources/context.h"
 #include "resources/host/authority.h"
 #include "resources/host/certificate.h"
@@ -226,6 +227,7 @@ class UnwantedCertificate : public Resource {
             {northd_id(host()), reason},
             {chassis_id(host()), reason},
             {client_id(host()), reason},
+            {incus_id(host()), reason},
             {provider_id(host()), reason},
             {relay_id(host()), reason}};
   }
