@@ -180,6 +180,9 @@ std::string provider_table_text(const survey::Imported& imported) {
 
 std::string client_text(const ClientSpec& client) {
   return "[clients." + as_key(client.name) + "]\n" + entry("node", client.node) +
+         (client.nodes.empty() ? "" : "nodes = " + list_of(client.nodes) + '\n') +
+         (client.is_incus() ? entry("type", client.type) : "") +
+         (client.restart.empty() ? "" : "restart = " + list_of(client.restart) + '\n') +
          (client.user == ClientSpec{}.user ? "" : entry("user", client.user)) +
          entry("common-name", client.common_name) +
          entry("lifetime-days", client.lifetime_days.value_or(0), 0) + '\n';

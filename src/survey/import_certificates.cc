@@ -12,6 +12,7 @@
 #include "pki/chain.h"
 #include "pki/digest.h"
 #include "pki/subject.h"
+#include "resources/clients/clients.h"
 #include "resources/host/authority.h"
 #include "resources/host/certificate.h"
 #include "resources/paths.h"
@@ -49,7 +50,20 @@ void import_client(const ImportSource& source, const HostName& host, const std::
   const std::string name = holder.substr(std::string_view(kClientPrefix).size());
   ClientSpec& client = to.clients[name];
   client.name = name;
-  client.node = source.names.at(host);
+  if (client.node.empty() && client.nodes.empty()) {
+    client.node = source.names.at(host);
+  } else {
+    if (client.nodes.empty()) client.nodes.push_back(std::exchange(client.node, ""));
+    client.nodes.push_back(source.names.at(host));
+  }
+  if (auto loaded = resources::loaded_by_client(source.facts, host, name); !loaded.empty()) {
+    client.type = loaded["type"];
+    client.restart = split(loaded["units"], ',');
+    if (client.is_incus()) std::erase(client.restart, resources::kIncusUnit);
+  }
+  if (source.facts.seen(host, FileLook{resources::kIncusMarkPath}) &&
+      resources::incus_on(source.facts, host).links["/etc/ovn/key_host"] == resources::key_path(holder))
+    client.type = "incus";
   if (const auto* key = source.facts.seen<FileSeen>(host, FileLook{resources::key_path(holder), false}))
     client.user = key->owner;
   if (leaf.shape.common_name != name + ".client") client.common_name = leaf.shape.common_name;
@@ -96,6 +110,11 @@ std::vector<Probe> import_certificate_probes(const ImportSource& source) {
       probes.insert(probes.end(), {{host, FileLook{resources::certificate_path(holder)}},
                                    {host, FileLook{resources::key_path(holder), false}},
                                    {host, resources::origin_look(holder)}});
+    for (const std::string& holder : resources::clients_seen_on(source.facts, host))
+      probes.insert(probes.end(),
+                    {{host, resources::loaded_look(holder.substr(std::string_view(kClientPrefix).size()))},
+                     {host, FileLook{resources::kIncusMarkPath}},
+                     {host, IncusLook{}}});
   }
   return probes;
 }

@@ -12,6 +12,7 @@
 #include "support/fake_authority.h"
 
 // The plan after `kiln import` of a deployment that kiln manages is empty, whatever was configured.
+#include "support/fake_clients.h"
 
 namespace kiln::test::import_test {
 namespace {
@@ -48,6 +49,21 @@ TEST(Import, keeps_other_trusted_cas_and_clients) {
   EXPECT_EQ(lab.desired.ca.anchors, authority_pem(3));
   EXPECT_EQ(lab.desired.ca.leaf_lifetime_days, 90);
   EXPECT_EQ(lab.desired.clients.at("monitor").lifetime_days, 30);
+}
+
+TEST(Import, keeps_incus_and_the_units_of_a_client) {
+  Lab lab(deployment(3));
+  ClientSpec& client = lab.desired.clients["vms"];
+  client.name = "vms";
+  client.type = "incus";
+  client.nodes = {"n1", "n3"};
+  client.restart = {"agent.service"};
+  for (const std::string& node : client.nodes) {
+    install_incus(lab.cluster.host(node));
+    install_client_unit(lab.cluster.host(node), "agent.service");
+  }
+  EXPECT_THAT(plan_after_import(lab), IsEmpty());
+  EXPECT_EQ(lab.desired.clients.at("vms").restart, std::vector<std::string>{"agent.service"});
 }
 
 TEST(Import, keeps_the_provider) {
