@@ -4,7 +4,7 @@ kiln_layer(survey RANK 10
     logs.cc port_list.cc provider_rows.cc status.cc status_certificates.cc status_databases.cc status_networks.cc status_nodes.cc support.cc external.cc
     doctor_other_software.cc nft_ruleset.cc
     doctor_overrides.cc bgp_warnings.cc
-    trials/trials.cc trials/transactions.cc trials/datapaths.cc trials/guests.cc trials/tunnels.cc trials/ipsec.cc
+    trials/trials.cc trials/transactions.cc trials/clients.cc trials/datapaths.cc trials/guests.cc trials/tunnels.cc trials/ipsec.cc
     trials/exchange.cc trials/interfaces.cc trials/namespaces.cc trials/segments.cc trials/uplinks.cc trials/provider.cc trials/ping_checks.cc
     trials/processes.cc trials/return_paths.cc trials/host_causes.cc
   DEPENDS base ovsdb pki model catalog rows network resources health transport config serve planner engine checks

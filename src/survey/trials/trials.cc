@@ -119,9 +119,10 @@ std::optional<std::vector<std::string>> answer_lines(const Facts& facts, const P
 
 void run_trials(const RunInput& desired, const Facts& facts, const Observe& observe, engine::Seams& seams,
                 Checkup& checkup) {
-  std::vector<TrialResult> results{{try_processes}, {try_port_filters}, {try_transactions}, {try_datapaths},
-                                   {try_tunnels},   {try_ipsec},        {try_interfaces},   {try_uplinks},
-                                   {try_provider},  {try_ping_checks}};
+  std::vector<TrialResult> results{{try_processes},   {try_port_filters},     {try_transactions},
+                                   {try_datapaths},   {try_tunnels},          {try_ipsec},
+                                   {try_interfaces},  {try_uplinks},          {try_provider},
+                                   {try_ping_checks}, {try_client_handshakes}};
   const auto with_input = [&](const Facts& known, const std::function<void(const TrialInput&)>& run) {
     std::vector<std::string> unplaced;  // the check `hosts` reports unreachable nodes
     const resources::Placement placement = resources::place(desired, known, unplaced);

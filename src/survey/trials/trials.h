@@ -44,6 +44,7 @@ std::optional<std::vector<std::string>> answer_lines(const Facts& facts, const P
 using Trial = std::vector<Examination> (*)(const TrialInput&);
 std::vector<Examination> try_processes(const TrialInput& input);
 std::vector<Examination> try_port_filters(const TrialInput& input);
+std::vector<Examination> try_client_handshakes(const TrialInput& input);
 std::vector<Examination> try_transactions(const TrialInput& input);
 std::vector<Examination> try_datapaths(const TrialInput& input);
 std::vector<Examination> try_tunnels(const TrialInput& input);

@@ -244,3 +244,42 @@ full_conntrack() {
     $1 == "name" { names[$NF] = $2 }
     $1 == "zone" && $4 > 0 && ($6 + 4) * 10 >= $4 * 9 && count++ < 5 { print "conntrack", $6, $4, "zone", $2, "(" names[$2] ")" }'
 }
+
+# try_failed_handshakes OWN-ADDRESS   prints "ADDRESS<tab>continues|ended<tab>REASON" for each peer whose handshake with a
+# database here failed over a certificate in the last 5 minutes. If there is one, it watches the logs for up to 10 s,
+# which is longer than a client waits between attempts.
+try_failed_handshakes() {
+  failed=$(handshake_failures "$1" "$(date -u -d '5 minutes ago' +%FT%T)" all) || return
+  [ -n "$failed" ] || return 0
+  began=$(date -u +%FT%T.%3N)
+  for _ in 1 2 3 4 5; do
+    sleep 2
+    again=$(handshake_failures "$1" "$began" "$failed") || return
+    [ "$again" != "$failed" ] || break
+  done
+  printf '%s\n' "$failed" | AGAIN=$again awk -F '\t' '
+    { print $1 "\t" (index("\n" ENVIRON["AGAIN"], "\n" $1 "\t") ? "continues" : "ended") "\t" $2 }'
+}
+
+# handshake_failures OWN-ADDRESS SINCE KNOWN   prints "ADDRESS<tab>REASON", sorted
+#
+# A server logs the reason first, at a limited rate, and then always the peer. KNOWN is an earlier result, whose peers need
+# no reason. kiln itself connects without a certificate from OWN-ADDRESS, and without TLS from anywhere.
+handshake_failures() {
+  for log in /var/log/ovn/ovsdb-server-nb.log /var/log/ovn/ovsdb-server-sb.log; do
+    [ ! -e "$log" ] || tail -c 4194304 -- "$log"
+  done | KNOWN=$3 awk -F '|' -v own="$1" -v since="$2" '
+    BEGIN { for (n = split(ENVIRON["KNOWN"], lines, "\n"); n > 0; n--) { split(lines[n], pair, "\t"); known[pair[1]] = pair[2] } }
+    $1 < since { next }
+    $3 == "stream_ssl" && $5 ~ /^SSL_(accept|read)/ { reason = $5; sub(/.*:/, "", reason); next }
+    $3 == "reconnect" && $5 ~ /^ssl:.*: connection dropped/ {
+      peer = $5
+      sub(/^ssl:\[?(::ffff:)?/, "", peer)
+      sub(/\]?:[0-9]+: connection dropped.*/, "", peer)
+      if (reason ~ /did not return a certificate/ && peer == own) reason = "own"
+      if (reason ~ /certificate|unknown ca|decrypt error/) found[peer] = peer in known ? known[peer] : reason
+      else if (reason == "" && peer in known && $5 ~ /Protocol error/) found[peer] = known[peer]
+      reason = ""
+    }
+    END { for (peer in found) print peer "\t" found[peer] }' | sort
+}
