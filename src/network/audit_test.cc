@@ -62,6 +62,17 @@ TEST_F(AuditTest, unusual_addresses_are_valid) {
   EXPECT_EQ(slugs(), "");
 }
 
+TEST_F(AuditTest, a_port_may_borrow_the_address_of_its_router) {
+  const auto add_port = [&](const char* network) {
+    add(catalog::logical_router_port(), "r/peering",
+        {{"mac", "02:00:00:00:0f:01"}, {"networks", Texts{network}}});
+  };
+  add_port("10.0.0.1/32");
+  EXPECT_FALSE(slugs().contains("router-networks-overlap"));
+  add_port("10.0.0.2/32");
+  EXPECT_TRUE(slugs().contains("router-networks-overlap"));
+}
+
 TEST_F(AuditTest, an_address_set_can_disable_its_acl) {
   add_acl("deny", 1, "ip4.src == $bad", "drop");
   add(catalog::address_set(), "bad", {{"addresses", Texts{"10.0.0.1", "10.0.0.300"}}});

@@ -85,8 +85,13 @@ void check_overlaps(Report& report, std::span<const Row> ports) {
   std::vector<Prefix> networks;
   for (const auto& [network, port] : owned) networks.push_back(network);
   const NetworkIndex index(networks);
+  // Incus repeats a router's own address on its peering ports, with no network around it.
+  const auto borrows_address = [](const Prefix& network, const Prefix& widest) {
+    return network.address == widest.address && network.length == network.address.width();
+  };
   for (const auto& [network, port] : owned)
-    if (const auto& [widest, other] = owned[*index.first_containing(network.address)]; other != port)
+    if (const auto& [widest, other] = owned[*index.first_containing(network.address)];
+        other != port && !borrows_address(network, widest))
       report
           .warning("router-networks-overlap", *port, "networks",
                    fmt::format("{} of router port `{}` overlaps {} of `{}`; the shared addresses are reached "
