@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "model/logging.h"
 #include "model/relay.h"
+#include "transport/acl_log_look.h"
 #include "transport/exchange_pl_page.h"
 #include "transport/parse.h"
 #include "transport/shell.h"
@@ -166,6 +167,13 @@ Call log_call(const LogLook& look) {
                        colon == std::string::npos ? "0" : look.file_cursor.substr(colon + 1)})};
 }
 
+Call acl_log_call(const LogLook& look) {
+  const DaemonKind& daemon = *find_daemon("ovn-controller");
+  return {{shell::look_acl_log},
+          "look_at_acl_log",
+          acl_log_words(look, std::string(daemon.unit), std::string(daemon.file))};
+}
+
 Call listeners_call() {
   std::string words;
   for (const Database database : kClustered)
@@ -248,7 +256,9 @@ void add_look(Builder& builder, const Look& look) {
                      read_namespace);
   if (const auto* served = std::get_if<ServedCertificateLook>(&look))
     builder.add_look(look, certificate_call(*served), read_served);
-  if (const auto* log = std::get_if<LogLook>(&look))
+  if (const auto* log = std::get_if<LogLook>(&look); log && log->daemon == kAclLog)
+    builder.add_look(look, acl_log_call(*log), read_text, 64);
+  else if (log)
     builder.add_look(
         look, log_call(*log),
         [log = *log](const std::string& output, int code) { return read_log(log, output, code); }, 64);
