@@ -5,9 +5,11 @@ kiln_layer(survey RANK 10
     doctor_other_software.cc nft_ruleset.cc
     doctor_overrides.cc bgp_warnings.cc
     trials/trials.cc trials/transactions.cc trials/clients.cc trials/datapaths.cc trials/guests.cc trials/tunnels.cc trials/ipsec.cc
+    drops/acl_log.cc drops/collect.cc drops/port_finder.cc drops/rule_finder.cc drops/suggestions.cc drops/summary.cc
     trials/exchange.cc trials/interfaces.cc trials/namespaces.cc trials/segments.cc trials/uplinks.cc trials/provider.cc trials/ping_checks.cc
     trials/processes.cc trials/return_paths.cc trials/host_causes.cc
   DEPENDS base ovsdb pki model catalog rows network resources health transport config serve planner engine checks
   LINK Boost::headers nlohmann_json::nlohmann_json
-  TESTS doctor_daemons_test.cc python_ini_test.cc doctor_test.cc doctor_for_test.cc logs_test.cc status_bgp_test.cc status_test.cc
+  TESTS drops/acl_log_test.cc drops/summary_test.cc
+    doctor_daemons_test.cc python_ini_test.cc doctor_test.cc doctor_for_test.cc logs_test.cc status_bgp_test.cc status_test.cc
     doctor_scale_test.cc doctor_other_software_test.cc nft_ruleset_test.cc trials/tunnels_test.cc)
