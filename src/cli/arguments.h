@@ -26,6 +26,14 @@ struct ProviderArguments {
   SecretReference engine_password;
 };
 
+struct DropsArguments {
+  std::vector<std::string> ports;
+  std::vector<std::string> groups;
+  std::vector<std::string> rules;
+  std::vector<std::string> addresses;
+  std::vector<std::string> logs;  ///< local files to read instead of the nodes
+};
+
 struct VifArguments {
   std::string mac;
   std::string vm_id;
@@ -111,6 +119,7 @@ struct Arguments {
   std::string auth;
   std::string compat;
   std::string networks;  ///< serve: a file that replaces what the configuration says about its networks
+  DropsArguments drops;
   ProviderArguments provider;
   bool clouds_yaml = false;  ///< provider env
   bool show_password = false;

@@ -131,6 +131,7 @@ Candidates of_kind(const std::string& kind, const Before& before, const World& w
       {"OUTPUT", {"text", "json", "markdown", "html"}},
       {"PICTURE", {"svg", "dot", "mermaid"}},
       {"REPORT", {"text", "json", "sarif"}},
+      {"SUMMARY", {"text", "toml", "json"}},
       {"STYLE", {"auto", "lines", "actions", "json"}},
       {"DB", {"nb", "sb"}},
       {"MODE", {"self-signed", "provided"}},

@@ -1,4 +1,5 @@
 #include "cli/option_values.h"
+#include "cli/log_since.h"
 
 #include <algorithm>
 #include <map>
@@ -88,6 +89,14 @@ std::string take_on_failed_check(Arguments& arguments, const std::string& value)
 std::string take_part(Arguments& arguments, const std::string& value) {
   arguments.renewals = true;
   return value == "renew" ? "" : "`" + value + "` is not supported; the only value is `renew`";
+}
+
+std::string take_log_since(Arguments& arguments, const std::string& value) {
+  arguments.since = value;
+  return log_since(value, TimePoint{}) ? ""
+                                       : "`" + value +
+                                             "` is neither a duration such as 15m nor a time such as "
+                                             "2026-11-21T21:10Z";
 }
 
 std::string take_release(Arguments& arguments, const std::string& value) {

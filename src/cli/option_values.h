@@ -23,6 +23,8 @@ std::string take_pattern(Arguments& arguments, const std::string& value);
 /// "text", "json", "markdown" or "html".
 std::string take_format(Arguments& arguments, const std::string& value);
 std::string take_most_bytes(Arguments& arguments, const std::string& value);
+/// A duration or a time, as log_since() reads it.
+std::string take_log_since(Arguments& arguments, const std::string& value);
 /// An OVN release.
 std::string take_release(Arguments& arguments, const std::string& value);
 std::string take_on_failed_check(Arguments& arguments, const std::string& value);

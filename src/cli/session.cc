@@ -174,11 +174,13 @@ bool stays_here(const Arguments& arguments) {
 
 /// Reports `no-nodes` if the command needs nodes or a database, and the configuration names none.
 void check_target(const Desired& desired, const Arguments& arguments, Diags& diags) {
+  if (!arguments.drops.logs.empty()) return;
   if (find_command(arguments.command)->needs_nodes && desired.nodes.empty() && desired.dead.empty())
     diags
         .error("no-nodes", desired.cluster.places.self,
                "`kiln " + arguments.command + "` works on hosts, but the configuration has no nodes")
-        .help = "use this command with a configuration that has [nodes]";
+        .help = arguments.command == "drops" ? "use --log with the logs of ovn-controller, or --sandbox"
+                                             : "use this command with a configuration that has [nodes]";
   else if (!arguments.local && !stays_here(arguments) && arguments.command != "graph" &&
            arguments.command != "ports")
     config::require_target(desired, diags);

@@ -148,6 +148,38 @@ nbctl() { kiln exec --sandbox -- ovn-nbctl "$@"; }
   run ! grep -r s3same kiln-support
 }
 
+@test "drops finds the packets that the sandbox dropped, at their line in a module" {
+  apply --sandbox
+  run -0 kiln drops --sandbox
+  shows "No drops*Set \`log = true\`"
+  cat > tenant.toml << 'TOML'
+[security-groups."${name}"]
+log = true
+[switches."${name}".ports]
+a.addresses = ["02:00:00:00:00:0a 10.9.0.10"]
+b = { addresses = ["02:00:00:00:00:0b 10.9.0.11"], security-groups = "${name}" }
+TOML
+  printf '[modules."t[1-2]"]\nsource = "tenant.toml"\n' >> "$file"
+  apply --sandbox
+  eval "$(kiln sandbox env)"
+  for port in t1-a t1-b t2-a t2-b; do
+    ovs-vsctl add-port br-int "$port" -- set Interface "$port" type=dummy "external_ids:iface-id=$port"
+    ovn-nbctl --timeout=60 wait-until Logical_Switch_Port "$port" up=true
+  done
+  ovn-nbctl --wait=hv sync
+  for port in t1-a t2-a t2-a; do
+    ovs-appctl netdev-dummy/receive "$port" \
+      'eth(src=02:00:00:00:00:0a,dst=02:00:00:00:00:0b),eth_type(0x0800),ipv4(src=10.9.0.10,dst=10.9.0.11,proto=17,tos=0,ttl=64,frag=no),udp(src=40000,dst=69)'
+  done
+  all_logged() { [ "$(kiln drops --sandbox --json | field dropped)" = 3 ]; }
+  eventually 30 all_logged
+  run -0 kiln drops --sandbox
+  shows "2 drop t2/ingress.drop tenant.toml:1 in t2*By line*3 0 tenant.toml:1*2 t2/a t2/b udp/69*1 t1/a t1/b udp/69"
+  run -0 kiln drops --sandbox --port t1/b
+  shows "1 packet dropped"
+  run -64 kiln drops --sandbox --group t3
+}
+
 @test "graph and report draw the sandbox" {
   apply --sandbox
   run -0 kiln graph --sandbox --format dot
@@ -165,7 +197,7 @@ nbctl() { kiln exec --sandbox -- ovn-nbctl "$@"; }
 }
 
 @test "a node cannot be named together with --sandbox" {
-  for command in "plan --node n1" "logs n1" "support --node n1" "backup --survivor n1" "exec n1"; do
+  for command in "plan --node n1" "logs n1" "drops --node n1" "support --node n1" "backup --survivor n1" "exec n1"; do
     rest=()
     [[ $command != exec* ]] || rest=(-- true)
     # shellcheck disable=SC2086 # a command with its arguments

@@ -25,6 +25,7 @@ CommandSpec verify_command();
 CommandSpec history_command();
 CommandSpec backup_command();
 CommandSpec logs_command();
+CommandSpec drops_command();
 CommandSpec support_command();
 CommandSpec certs_command();
 CommandSpec apply_command();

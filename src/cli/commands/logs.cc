@@ -27,14 +27,6 @@ std::string take_lines(Arguments& arguments, const std::string& value) {
   return take_number(arguments.lines, value, kMostLines);
 }
 
-std::string take_since(Arguments& arguments, const std::string& value) {
-  arguments.since = value;
-  return log_since(value, TimePoint{}) ? ""
-                                       : "`" + value +
-                                             "` is neither a duration such as 15m nor a time such as "
-                                             "2026-11-21T21:10Z";
-}
-
 /// Which daemons of which nodes are asked for.
 struct Chosen {
   std::set<std::string> nodes;
@@ -202,7 +194,7 @@ CommandSpec logs_command() {
       .options = {{"-f,--follow", "", "keep printing new lines until interrupted", &Arguments::follow},
                   {"--since", "TIME",
                    "show only lines newer than a duration (90s, 15m, 2h, 3d) or a time (2026-11-21T21:10Z)",
-                   nullptr, take_since},
+                   nullptr, take_log_since},
                   {"-n,--lines", "N", "show the newest N lines (default: 100, or 10000 with --since)",
                    nullptr, take_lines},
                   kSandbox,
