@@ -24,14 +24,6 @@ std::string_view take_until(std::string_view& rest, std::string_view separator) 
   return taken;
 }
 
-/// OVN writes the name as a JSON string. One that was cut inside a UTF-8 character is taken as it is.
-std::string unquoted(std::string_view text) {
-  if (text.contains('\\'))
-    if (const auto json = nlohmann::json::parse(text, nullptr, false); json.is_string())
-      return json.get<std::string>();
-  return std::string(text.substr(1, text.size() - 2));
-}
-
 void read_protocol(std::string_view word, LoggedPacket& packet) {
   constexpr int kIgmp = 2;
   if (word == "igmp") packet.ip_protocol = kIgmp;
@@ -74,6 +66,14 @@ std::optional<LoggedFlow> parse_flow(std::string_view rest) {
 
 }  // namespace
 
+std::string unescaped_name(std::string_view text) {
+  if (text.contains('\\'))
+    if (const auto json = nlohmann::json::parse('"' + std::string(text) + '"', nullptr, false);
+        json.is_string())
+      return json.get<std::string>();
+  return std::string(text);
+}
+
 std::string LoggedPacket::service() const {
   if (is_later_fragment) return "fragment";
   if (ip_protocol) return "protocol/" + std::to_string(*ip_protocol);
@@ -81,14 +81,13 @@ std::string LoggedPacket::service() const {
 }
 
 std::optional<LoggedPacket> parse_acl_message(std::string_view message) {
-  constexpr std::string_view kName = "name=";
+  constexpr std::string_view kName = "name=\"";
   constexpr std::string_view kVerdict = "\", verdict=";
   // The name may contain anything, but the rest has no quotes.
   const std::size_t end = message.rfind(kVerdict);
-  if (!message.starts_with("name=\"") || end == std::string_view::npos || end <= kName.size())
-    return std::nullopt;
+  if (!message.starts_with(kName) || end == std::string_view::npos || end < kName.size()) return std::nullopt;
   LoggedPacket packet;
-  packet.name = unquoted(message.substr(kName.size(), end + 1 - kName.size()));
+  packet.name = unescaped_name(message.substr(kName.size(), end - kName.size()));
   if (packet.name == "<unnamed>") packet.name.clear();
   std::string_view rest = message.substr(end + kVerdict.size());
   packet.verdict = take_until(rest, ", severity=");

@@ -42,6 +42,10 @@ struct LoggedPacket {
   std::string service() const;
 };
 
+/// Resolves the JSON escapes in the name of an ACL. A log line has such escapes, and OVN also resolves those
+/// in the name column. Text that is no valid JSON string is returned unchanged.
+std::string unescaped_name(std::string_view text);
+
 /// Reads `name="web/ingress.drop", verdict=drop, severity=warning, direction=to-lport: tcp,…`.
 std::optional<LoggedPacket> parse_acl_message(std::string_view message);
 

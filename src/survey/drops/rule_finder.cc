@@ -24,7 +24,7 @@ bool is_audit_label(const std::string& label) {
 }
 
 std::string log_name_of(const network::Row& acl) {
-  return acl.columns == nullptr ? rows::label_of(*acl.spec()) : acl.name();
+  return unescaped_name(acl.columns == nullptr ? rows::label_of(*acl.spec()) : acl.name());
 }
 
 /// Keeps the rows that fit, unless none does: the ACL may have changed since it logged.

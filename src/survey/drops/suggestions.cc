@@ -319,7 +319,8 @@ class RuleWriter {
     left_out(admitted_, "the configured rules admit them by now");
     left_out(replies_,
              "they look like replies (" + names_in_short({reply_kinds_.begin(), reply_kinds_.end()}) + ")");
-    left_out(fragments_, "they are later fragments, which have no ports");
+    left_out(fragments_,
+             "they are fragments without ports, and a rule with ports may drop fragmented datagrams");
     left_out(unnamed_, "their protocol or port is 0 or unknown");
     if (const Span& place = group_.places.self; !place.file.instance().empty())
       notes.push_back("A rule in " + place.file.text() +

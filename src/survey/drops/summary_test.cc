@@ -123,6 +123,12 @@ TEST(DropSummary, finds_acls_with_cut_shared_or_missing_names) {
   EXPECT_EQ(flows(network.summary({.rules = {"a-db/" + name + "y"}})).size(), 1U);
 }
 
+TEST(DropSummary, finds_an_acl_whose_name_has_an_escape) {
+  LoggedNetwork network(tenant("a") + acl("switches.a-db.acls.odd", R"(log-name = 'a\tb')"));
+  network.log(R"(a\tb)", "a-web/web1", "a-db/db1", syn_to(22));
+  EXPECT_EQ(flows(network.summary()), Lines{"1 a-db/odd (configured) a-web/web1 > a-db/db1 tcp/22"});
+}
+
 TEST(DropSummary, tells_removed_unmanaged_and_unknown_acls_apart) {
   LoggedNetwork network(tenant("a") + acl("switches.a-db.acls.old"));
   network.log("a-db/old", "a-web/web1", "a-db/db1", syn_to(22));
