@@ -20,13 +20,19 @@ int note_library(dl_phdr_info* library, std::size_t /*size*/, void* paths) {
   const std::filesystem::path path = library->dlpi_name;
   if (path.has_parent_path())  // neither the program nor the vDSO
     (*static_cast<PathsByName*>(
-        paths))[library->dlpi_addr == getauxval(AT_BASE) ? "ld.so" : path.filename().string()] = path;
+        paths))[library->dlpi_addr == _r_debug.r_ldbase ? "ld.so" : path.filename().string()] = path;
   return 0;
 }
 
 Result<std::string> list_program_files() {
   PathsByName paths{{"kiln", "/proc/self/exe"}};
   dl_iterate_phdr(note_library, &paths);
+  // If the loader was run as a command, as in the portable archive, the kernel takes it for the program.
+  // The loader then puts the path of the real program into AT_EXECFN.
+  if (paths.contains("ld.so") && getauxval(AT_BASE) == 0) {
+    paths["ld.so"] = "/proc/self/exe";
+    paths["kiln"] = reinterpret_cast<const char*>(getauxval(AT_EXECFN));  // NOLINT(performance-no-int-to-ptr)
+  }
   if (!paths.contains("ld.so"))
     return fail(ErrorCode::failed, "this kiln cannot copy itself: set `program` in [provider]");
   std::string lines;
