@@ -1,11 +1,11 @@
 kiln_layer(cli RANK 12
   SOURCES approval.cc arguments.cc complete.cc completion.cc explain_resource.cc habits.cc help.cc import_text.cc init_answers.cc init_questions.cc init_text.cc interrupt.cc log_since.cc manual.cc option_values.cc provider_reload.cc provider_sync.cc options.cc pins_text.cc program.cc run.cc remote_options.cc saved.cc screen.cc session.cc terminal.cc toml_text.cc version.cc watch_commit.cc write_checked.cc sandbox_logs.cc sandbox_target.cc testbeds.cc libvirt_xml.cc prefetch.cc
     graphviz.cc
-    commands/drops.cc
+    commands/drops.cc portable.cc
     commands/apply.cc commands/apply_saved.cc commands/audit.cc commands/backup.cc commands/ca.cc commands/certs.cc commands/destroy.cc commands/doctor.cc commands/explain.cc commands/fmt.cc commands/history.cc commands/import.cc commands/init.cc commands/lock.cc commands/logs.cc commands/support.cc commands/manual.cc commands/plan.cc commands/reboot.cc commands/recover.cc commands/restore.cc commands/schema.cc commands/exec.cc commands/show.cc commands/status.cc commands/report.cc commands/graph.cc commands/sudoers.cc commands/trust.cc commands/validate.cc
     commands/verify.cc commands/version.cc commands/watch.cc commands/sandbox.cc commands/serve.cc commands/provider.cc commands/vif.cc commands/test.cc commands/trace.cc commands/ports.cc
   DEPENDS base ovsdb pki model catalog network resources health transport config planner engine survey sandbox checks serve render
-  LINK CLI11::CLI11 pugixml::pugixml nlohmann_json::nlohmann_json
+  LINK OpenSSL::Crypto CLI11::CLI11 pugixml::pugixml nlohmann_json::nlohmann_json
   TESTS drops_test.cc
     arguments_test.cc cli_test.cc complete_test.cc exit_code_test.cc explain_test.cc fmt_test.cc git_guards_test.cc history_hosts_test.cc import_test.cc init_test.cc interrupt_test.cc json_test.cc logs_test.cc manual_test.cc program_test.cc sandbox_option_test.cc screen_test.cc terminal_test.cc ../render/golden_for_test.cc ../render/schema_for_test.cc)
 set_source_files_properties(version.cc PROPERTIES COMPILE_DEFINITIONS KILN_VERSION="${KILN_VERSION}")
@@ -15,6 +15,6 @@ add_executable(kiln main.cc)
 target_link_libraries(kiln PRIVATE kiln_cli kiln_warnings)
 kiln_compile(kiln hot)
 set_target_properties(kiln PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}")
-# Where packaging/finish.py puts libraries; RPATH holds for what they need, too, and RUNPATH would not (ld.so(8)).
+# Where packaging/libraries.py puts libraries; RPATH holds for what they need, too, and RUNPATH would not (ld.so(8)).
 set_target_properties(kiln PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/kiln" BUILD_WITH_INSTALL_RPATH ON)
 target_link_options(kiln PRIVATE LINKER:--disable-new-dtags)

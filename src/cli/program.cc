@@ -15,6 +15,7 @@
 #include <system_error>
 
 #include "cli/interrupt.h"
+#include "cli/portable.h"
 #include "cli/run.h"
 #include "transport/ssh_transport.h"
 
@@ -99,6 +100,7 @@ Result<> may_write(const std::string& path) {
 
 int program(int argc, char** argv) {
   harden();
+  isolate_portable_libraries();
   find_home();
   SystemFileIo files;
   const SystemClock clock;

@@ -37,6 +37,9 @@ std::string user_name() {
   passwd* found = nullptr;
   if (::getpwuid_r(::getuid(), &entry, buffer.data(), buffer.size(), &found) == 0 && found)
     return found->pw_name;
+  // The portable archive cannot look up the users of a directory service.
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): nobody sets the environment.
+  if (const char* name = std::getenv("LOGNAME"); name && *name) return name;
   return std::to_string(::getuid());
 }
 
