@@ -78,6 +78,22 @@ bool is_in_default_archive(const std::string& release) {
          is_of_release(release, "26.03");
 }
 
+/// Returns the OVN that the machine already has, or an error that names the packages to install.
+Result<Installation> find_without_apt(const std::string& release, const Environment& environment) {
+  if (Result<Installation> present = find_installation(release, environment)) return present;
+  return fail(
+      ErrorCode::not_found,
+      fmt::format("cannot download OVN{}, because this machine has no apt. Install it as root:\n"
+                  "  Fedora: dnf install ovn ovn-central ovn-host openvswitch\n"
+                  "  Enterprise Linux (the numbers are the releases):\n"
+                  "    dnf install centos-release-nfv-openvswitch\n"
+                  "    dnf install ovn24.03 ovn24.03-central ovn24.03-host openvswitch3.3\n"
+                  "  other systems: the packages with ovn-northd, ovn-controller and ovs-vswitchd\n"
+                  "The sandbox needs none of their services. Without root, use the container image in "
+                  "docs/guides/ci.md",
+                  release.empty() ? "" : ' ' + release));
+}
+
 /// Tries one source after the other, until one of them provides the release.
 class SourceSearch {
  public:
@@ -207,9 +223,7 @@ Result<Installation> fetch(const std::string& release, const Environment& enviro
   if (!release.empty())
     for (Installation& present : fetched_releases(cache))
       if (is_of_release(present.version, release)) return std::move(present);
-  if (::access("/usr/bin/apt-get", X_OK) != 0)
-    return fail(ErrorCode::not_found,
-                "downloading OVN needs apt; install OVN with this system's package manager instead");
+  if (::access("/usr/bin/apt-get", X_OK) != 0) return find_without_apt(release, environment);
   KILN_TRY(make_directory(fs::path(cache).parent_path()));
   ::mkdir(cache.c_str(), 0755);
   KILN_TRY(check_private(cache));

@@ -33,7 +33,9 @@ ExitCode sandbox_fetch(const std::string& release, const World& world, Screen& s
     if (screen.progress_mode() != render::ProgressMode::quiet) screen.talk(step + '\n');
   });
   if (!fetched) return sandbox_failure(fetched.error(), screen);
-  screen.result(fmt::format("OVN {} is ready in {}\n", fetched->version, fetched->bin));
+  screen.result(fetched->bin.empty()
+                    ? fmt::format("OVN {} is already installed\n", fetched->version)
+                    : fmt::format("OVN {} is ready in {}\n", fetched->version, fetched->bin));
   return ExitCode::done;
 }
 
