@@ -1,4 +1,5 @@
 # What `cmake --install` puts in place, and the Debian package of it: packaging/deb.
+# packaging/archive starts from the same files.
 install(TARGETS kiln DESTINATION bin)
 # The component `docs` needs no binary, so a test can install it alone.
 install(DIRECTORY ../schemas DESTINATION share/kiln COMPONENT docs)
@@ -10,8 +11,11 @@ install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY
 install(DIRECTORY vdsm/ DESTINATION libexec/vdsm/hooks FILE_PERMISSIONS
   OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
 install(DIRECTORY systemd/ DESTINATION lib/systemd/system)
-install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY
-  COMMAND \"${CMAKE_CURRENT_SOURCE_DIR}/finish.py\" \"$<TARGET_FILE:kiln>\" \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}\")")
+install(DIRECTORY firewalld/ DESTINATION lib/firewalld/services)
+foreach(script finish.py libraries.py)
+  install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY
+    COMMAND \"${CMAKE_CURRENT_SOURCE_DIR}/${script}\" \"$<TARGET_FILE:kiln>\" \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}\")")
+endforeach()
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_VERSION "${KILN_VERSION}")
@@ -20,7 +24,7 @@ set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "declarative deployment and management of 
 set(CPACK_DEBIAN_PACKAGE_DESCRIPTION "Compares an OVN deployment with its TOML configuration, shows a plan, and\napplies it over SSH.")
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
-# As Debian 12 has them, where it is built; the other libraries come with it (finish.py).
+# As Debian 12 has them, where it is built; the other libraries come with it (libraries.py).
 set(CPACK_DEBIAN_PACKAGE_DEPENDS
   "libc6 (>= 2.36), libstdc++6 (>= 12), libssl3, libcrypt1, libgssapi-krb5-2, libidn2-0, libpcre2-8-0, zlib1g, openssh-client")
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "git, curl, age, gpgv")
