@@ -120,7 +120,7 @@ class Runner(ScratchRepository):
         self.install_script("why_no_lab() { echo the lab needs root; }")
         for name in MAIN_LABS:
             self.suite(name, "true")
-        for tool in ("bin/clang-format-19", "bin/shellcheck", ".ci/lint.py", "packaging/deb",
+        for tool in ("bin/clang-format-19", "bin/shellcheck", ".ci/lint.py", "packaging/deb", "tests/packaging/run",
                      "tests/meta/spelling.py", "tests/meta/taplo", "tests/meta/pipelines"):
             self.write(tool, f"#!/bin/sh\necho {tool} >> build/tools\n")
         self.write("tests/sandbox/run", "#!/bin/sh\nprintf 'passed\\tscenario\\ta.bats\\tone\\n' >> $KILN_LAB_RESULTS\n")
@@ -141,7 +141,7 @@ class Runner(ScratchRepository):
         self.assertEqual(result.stdout.splitlines()[-1], "3 passed, 0 failed, 5 skipped")
         self.assertRegex(result.stdout, r"== skipped: the lab needs root\n(.*\n){3}.*rare.bats.*\n.*usual.bats")
         tools = set((self.root / "build/tools").read_text().split())
-        self.assertLessEqual({"meta", "fault", "extended", "unit", ".ci/lint.py", "packaging/deb"}, tools)
+        self.assertLessEqual({"meta", "fault", "extended", "unit", ".ci/lint.py", "packaging/deb", "tests/packaging/run"}, tools)
         self.assertLessEqual({"guests--main", "guests--rest"}, tools)
         self.assertNotIn("lab/lab", tools)
 
