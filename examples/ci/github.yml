@@ -1,5 +1,5 @@
-# Copy to .github/workflows/kiln.yml; see docs/guides/ci.md. The runners need kiln, gh and an SSH key for the hosts.
-# Anyone who can push a branch can run code on the runners.
+# Copy to .github/workflows/kiln.yml; see docs/guides/ci.md. Set the variable KILN_IMAGE to your image of kiln.
+# The self-hosted runners need kiln, gh and an SSH key for the hosts. Anyone who can push a branch can run code on them.
 name: kiln
 on:
   push:
@@ -14,7 +14,8 @@ env:
 jobs:
   validate:
     if: github.event_name == 'push'
-    runs-on: self-hosted
+    runs-on: ubuntu-latest
+    container: ${{ vars.KILN_IMAGE }}
     permissions: { actions: read, contents: read, security-events: write }
     steps:
       - uses: actions/checkout@v4
@@ -26,11 +27,11 @@ jobs:
 
   test: # needs no credentials and contacts no host
     if: github.event_name == 'pull_request'
-    runs-on: self-hosted
+    runs-on: ubuntu-latest
+    container: ${{ vars.KILN_IMAGE }}
     steps:
       - uses: actions/checkout@v4
         with: { fetch-depth: 0, persist-credentials: false }
-      - run: kiln sandbox fetch
       - run: kiln test --since "origin/$GITHUB_BASE_REF" --diagnostics=github --format=markdown >> "$GITHUB_STEP_SUMMARY"
         env: { GH_TOKEN: "" }
 

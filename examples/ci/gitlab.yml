@@ -1,6 +1,7 @@
-# Copy to .gitlab-ci.yml; see docs/guides/ci.md. The runners need kiln, glab, jq and an SSH key for the hosts.
-# Anyone who can push a branch can run code on the runners.
-# Set the variables GITLAB_TOKEN (scope api) and, for the environment `production`, KILN_CA_PASSPHRASE.
+# Copy to .gitlab-ci.yml; see docs/guides/ci.md. The runners with the tag `ovn` need kiln, glab, jq and an SSH key for the hosts.
+# Anyone who can push a branch can run code on them.
+# Set the variables KILN_IMAGE (your image of kiln), GITLAB_TOKEN (scope api) and, for the environment `production`,
+# KILN_CA_PASSPHRASE.
 stages: [validate, plan, apply]
 default:
   tags: [ovn]
@@ -13,6 +14,8 @@ variables:
 
 validate:
   stage: validate
+  image: $KILN_IMAGE
+  inherit: { default: false } # any runner
   rules:
     - if: $CI_PIPELINE_SOURCE == "push"
   script:
@@ -22,10 +25,11 @@ validate:
 
 test: # needs no credentials and contacts no host
   stage: validate
+  image: $KILN_IMAGE
+  inherit: { default: false }
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
   script:
-    - kiln sandbox fetch
     - kiln test --since "$CI_MERGE_REQUEST_DIFF_BASE_SHA" --junit kiln-test.xml
   artifacts: { when: always, reports: { junit: kiln-test.xml } }
 
