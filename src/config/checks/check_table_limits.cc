@@ -68,6 +68,22 @@ void check_log_names(const RowKind& kind, const Desired& desired, Diags& diags) 
           .help = "use a shorter name";
 }
 
+/// ovn-northd puts the name between quotes without escaping it, and ovn-controller then rejects the flow.
+void check_logged_names(const RowKind& kind, const Desired& desired, Diags& diags) {
+  for (const auto& [key, acl] : desired.rows_of(kind)) {
+    const std::string& name = acl.text("log-name") == "auto" ? key : acl.text("log-name");
+    if (!acl.flag("log") || name.find_first_of("\"\\") == std::string::npos) continue;
+    const Span& place = acl.places.at("log-name");
+    const std::string text = fmt::format("the log name of ACL `{}` has a ", key);
+    (name.contains('\\')
+         ? diags.warning(
+               "suspicious-value", place,
+               text + "backslash; OVN ignores the ACL unless that starts an escape sequence of JSON")
+         : diags.error("bad-value", place, text + "double quote, so OVN would ignore the ACL"))
+        .help = "set `log-name` to a name without that character";
+  }
+}
+
 }  // namespace
 
 void check_table_limits(const Desired& desired, Diags& diags) {
@@ -76,6 +92,7 @@ void check_table_limits(const Desired& desired, Diags& diags) {
       check_unique_rows(*kind, desired, diags);
     if (kind->required_by_parent) check_required_children(*kind, desired, diags);
     if (catalog::is_acl(*kind)) check_log_names(*kind, desired, diags);
+    if (catalog::is_acl(*kind)) check_logged_names(*kind, desired, diags);
   }
 }
 
