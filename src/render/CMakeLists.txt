@@ -2,6 +2,7 @@ kiln_layer(render RANK 11
   SOURCES broken_checks.cc audit_json.cc audit_text.cc action_json.cc action_read.cc backup_json.cc backup_text.cc certificates_json.cc certificates_text.cc saved_plan.cc diag.cc diag_formats.cc diag_json.cc diag_sarif.cc doctor_json.cc doctor_text.cc error_json.cc event_json.cc history_json.cc history_runs.cc history_text.cc host_rows.cc
     drops_json.cc drops_text.cc
     html_page.cc
+    gauges.cc
     instance_groups.cc plan_access.cc plan_html.cc
     status_html.cc
     test_html.cc

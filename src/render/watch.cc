@@ -6,32 +6,11 @@
 
 #include "base/text.h"
 #include "base/time_span.h"
+#include "render/gauges.h"
 #include "render/line.h"
 
 namespace kiln::render {
 namespace {
-
-/// Labels are names of clusters, nodes and daemons: nothing in them has to be escaped.
-class Gauges {
- public:
-  explicit Gauges(std::string cluster) : cluster_(std::move(cluster)) {}
-
-  void begin(const char* name, const char* help) {
-    name_ = name;
-    text_ += fmt::format("# HELP kiln_{0} {1}\n# TYPE kiln_{0} gauge\n", name, help);
-  }
-  void add(std::int64_t value, const TextMap& labels = {}) {
-    text_ += fmt::format("kiln_{}{{cluster=\"{}\"", name_, cluster_);
-    for (const auto& [label, text] : labels) text_ += fmt::format(",{}=\"{}\"", label, text);
-    text_ += fmt::format("}} {}\n", value);
-  }
-  const std::string& text() const { return text_; }
-
- private:
-  std::string cluster_;
-  std::string name_;
-  std::string text_;
-};
 
 /// One for each reason: a host that is off has many resources.
 std::vector<std::string> left_lines(const std::vector<engine::Judged>& left) {
@@ -89,10 +68,9 @@ std::string watched_text(const engine::Watched& watched, const Style& style) {
 
 std::string watched_metrics(const engine::Watched& watched, const engine::WatchMemory& memory,
                             const survey::Status& status, const survey::Trust& trust, TimePoint now) {
-  using std::chrono::system_clock;
-  Gauges gauges(watched.cluster);
+  Gauges gauges("kiln_", {{"cluster", watched.cluster}});
   gauges.begin("watch_last_run_timestamp_seconds", "Unix time at which the last watch run ended.");
-  gauges.add(system_clock::to_time_t(now));
+  gauges.add_unix_time(now);
   gauges.begin("watch_result", "1 for the result of the last watch run, 0 for the other results.");
   for (const char* result : {"ok", "attention", "failed"})
     gauges.add(watched.result() == result, {{"result", result}});
@@ -101,7 +79,7 @@ std::string watched_metrics(const engine::Watched& watched, const engine::WatchM
   gauges.begin("watch_applied_changes", "Number of changes that the last watch run applied.");
   gauges.add(std::ssize(watched.applied));
   gauges.begin("plan_timestamp_seconds", "Unix time at which the last plan was created.");
-  if (const auto at = read_utc(memory.planned_at)) gauges.add(system_clock::to_time_t(*at));
+  if (const auto at = read_utc(memory.planned_at)) gauges.add_unix_time(*at);
   gauges.begin("pending_changes", "Number of changes that are not applied yet, by class.");
   for (const engine::ChangeClass of : engine::kChangeClasses)
     if (watched.left)
