@@ -155,7 +155,7 @@ std::string bgp_text(const survey::Status& status, const Style& style) {
   Table sessions({"NODE", "INTERFACE", "PEER", "STATE", "SINCE", "BFD", "RECEIVED"});
   Table routes({"NODE", "AS", "ADVERTISED", "LEARNED", "ECMP"});
   std::string last;
-  for (const auto& [node, interface, asn, session, vrf] : status.bgp) {
+  for (const auto& [node, interface, asn, session, vrf, configured_peer] : status.bgp) {
     sessions.row({node, interface, or_dash(session.peer),
                   Table::Cell(session.state, session.is_established() ? Tone::good : Tone::warn),
                   or_dash(session.since), or_dash(session.bfd), std::to_string(session.received)});

@@ -3,6 +3,7 @@ kiln_layer(survey RANK 10
     import_ovirt.cc ovirt_settings.cc python_ini.cc import_leave.cc import_names.cc import_provider.cc doctor_scale.cc
     logs.cc port_list.cc provider_rows.cc status.cc status_certificates.cc status_databases.cc status_networks.cc status_nodes.cc support.cc external.cc
     doctor_other_software.cc nft_ruleset.cc
+    measurements.cc
     doctor_overrides.cc bgp_warnings.cc
     trials/trials.cc trials/transactions.cc trials/clients.cc trials/datapaths.cc trials/guests.cc trials/tunnels.cc trials/ipsec.cc
     drops/acl_log.cc drops/collect.cc drops/port_finder.cc drops/rule_finder.cc drops/suggestions.cc drops/summary.cc
@@ -12,4 +13,5 @@ kiln_layer(survey RANK 10
   LINK Boost::headers nlohmann_json::nlohmann_json
   TESTS drops/acl_log_test.cc drops/summary_test.cc
     doctor_daemons_test.cc python_ini_test.cc doctor_test.cc doctor_for_test.cc logs_test.cc status_bgp_test.cc status_test.cc
+    measurements_test.cc
     doctor_scale_test.cc doctor_other_software_test.cc nft_ruleset_test.cc trials/tunnels_test.cc)

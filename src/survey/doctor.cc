@@ -116,6 +116,36 @@ void judge_bgp(const Patient& patient, Examination& found) {
     found.warn(warning.host, warning.seen, warning.mend);
 }
 
+/// The checks that are listed only if they have findings.
+void add_quiet_checks(const Patient& patient, const std::set<HostName>& silent, Checkup& checkup) {
+  Examination software = examine_other_software(patient);
+  software.set_aside(silent);
+  if (!software.findings.empty()) {
+    checkup.checks.push_back(std::move(software));
+  } else if (!patient.desired().nodes.empty()) {
+    software.unseen.assign(silent.begin(), silent.end());
+    checkup.unlisted.push_back(std::move(software));
+  }
+  Examination overrides = examine_overrides(patient);
+  if (!overrides.findings.empty()) {
+    checkup.checks.push_back(std::move(overrides));
+  } else if (patient.desired().mode() != Mode::chassis) {
+    if (!patient.facts().seen(kCluster, health::northbound_sequence_look()))
+      overrides.unknown("OVN_Northbound", "the database cannot be read");
+    checkup.unlisted.push_back(std::move(overrides));
+  }
+}
+
+void list_only_hosts(Checkup& checkup) {
+  for (Examination& check : std::exchange(checkup.checks, {}))
+    (check.check == kHosts ? checkup.checks : checkup.unlisted).push_back(std::move(check));
+  checkup.unlisted.push_back(judge_plan({}));
+  for (Examination& check : checkup.unlisted) {
+    check.findings.clear();
+    check.unknown(kSubject, "no node is reachable");
+  }
+}
+
 }  // namespace
 
 const char* to_string(Health health) {
@@ -221,6 +251,7 @@ Checkup judge_all(const RunInput& desired, const Facts& facts, TimePoint now) {
   const Patient patient{context, now};
   const std::set<HostName> silent = engine::silent_hosts(desired, facts);
   Checkup checkup{desired.cluster.name, {}};
+  checkup.measurements = take_measurements(context, now);
   for (const DoctorCheck& check : doctor_checks()) {
     if (check.of_own_centrals && desired.has_external_databases()) continue;
     if (desired.connects_directly() && desired.nodes.empty() && check.judge != judge_works) continue;
@@ -248,8 +279,7 @@ Checkup judge_all(const RunInput& desired, const Facts& facts, TimePoint now) {
     found.set_aside(silent);
     checkup.checks.push_back(std::move(found));
   }
-  if (std::optional<Examination> found = examine_overrides(patient))
-    checkup.checks.push_back(std::move(*found));
+  add_quiet_checks(patient, silent, checkup);
   if (std::optional<Examination> found = examine_provider_rows(desired, facts)) {
     note_disabled_objects(context, *found);
     note_closed_ports(context, *found);
@@ -271,7 +301,7 @@ Checkup examine(const RunInput& desired, engine::Seams& seams, const engine::Lim
   engine::fit_defaults(with_history, facts, of_addresses);
   Checkup checkup = judge_all(with_history, facts, seams.clock.now());
   if (engine::nobody_answers(desired, facts)) {  // all else is unknown for the same reasons
-    std::erase_if(checkup.checks, [](const Examination& check) { return check.check != kHosts; });
+    list_only_hosts(checkup);
     return checkup;
   }
   const bool ended = checkup.checks.size() == 1;  // the file is not the deployment's

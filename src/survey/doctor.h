@@ -6,6 +6,7 @@
 
 #include "engine/engine.h"
 #include "model/run_input.h"
+#include "survey/measurements.h"
 
 namespace kiln::survey {
 
@@ -52,6 +53,10 @@ struct Checkup {
   std::string cluster;
   std::vector<Examination> checks;
   std::vector<Span> confirmed = {};  ///< see health::check_planned_rows()
+  /// Checks that only the metrics show: those that are listed only with findings, and those that could not
+  /// run because no node is reachable. They do not affect the verdict.
+  std::vector<Examination> unlisted = {};
+  Measurements measurements = {};
   Health verdict() const;
 };
 

@@ -308,9 +308,8 @@ class OverrideFinder {
 
 }  // namespace
 
-std::optional<Examination> examine_overrides(const Patient& patient) {
-  Examination found = OverrideFinder(resources::live_model(patient.context)).run();
-  return found.findings.empty() ? std::nullopt : std::optional(std::move(found));
+Examination examine_overrides(const Patient& patient) {
+  return OverrideFinder(resources::live_model(patient.context)).run();
 }
 
 }  // namespace kiln::survey

@@ -78,8 +78,7 @@ void judge_certificates(const Patient& patient, Examination& found);
 /// `plan`, the last: what planning says of the same facts.
 Examination judge_plan(const engine::Pending& pending);
 
-/// Nothing unless it has a finding.
-std::optional<Examination> examine_overrides(const Patient& patient);
+Examination examine_overrides(const Patient& patient);
 
 void judge_works(const Patient& patient, Examination& found);
 void judge_disk(const Patient& patient, Examination& found);

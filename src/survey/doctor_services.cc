@@ -29,7 +29,6 @@
 #include "resources/nb/rows.h"
 #include "rows/owner.h"
 #include "survey/doctor.h"
-#include "survey/doctor_other_software.h"
 #include "survey/doctor_parts.h"
 
 namespace kiln::survey {
@@ -195,8 +194,6 @@ std::vector<Examination> examine_services(const Patient& patient) {
     checks.push_back(judge_load_balancers(patient, vips));
   if (const auto record = engine::CheckRecord::in(patient.facts(), patient.desired()); !record.checks.empty())
     checks.push_back(judge_checks(record));
-  if (Examination found = examine_other_software(patient); !found.findings.empty())
-    checks.push_back(std::move(found));
   return checks;
 }
 

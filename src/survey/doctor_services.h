@@ -8,8 +8,7 @@
 
 namespace kiln::survey {
 
-/// The checks `guests`, `load-balancers`, `checks` and `other-software`, each only if there is something for
-/// it to judge.
+/// The checks `guests`, `load-balancers` and `checks`, each only if there is something for it to judge.
 std::vector<Examination> examine_services(const Patient& patient);
 
 /// Warns of each route of a managed router whose next hop is on an overlay switch, where nothing can answer

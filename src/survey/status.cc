@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/address.h"
 #include "catalog/catalog.h"
 #include "engine/checking/check_record.h"
 #include "engine/observation/addresses.h"
@@ -86,7 +87,8 @@ std::vector<BgpStatus> bgp_of(const Desired& desired, const Facts& facts) {
     if (!seen && node->bgp.daemon != "none") vrf.reset();
     for (const BgpLink& link : bgp_links(desired.cluster.name, *node))
       for (const resources::BgpSession& session : seen.value_or(resources::BgpSeen{}).all_of(link))
-        links.push_back({node->name, link.interface, asns[node->name], session, vrf});
+        links.push_back({node->name, link.interface, asns[node->name], session, vrf,
+                         link.numbered_peers.empty() ? "" : normal_words(session.peer)});
   }
   return links;
 }

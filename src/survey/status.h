@@ -75,6 +75,7 @@ struct CertificateStatus {
   std::string issuer = {};  ///< this and what follows: as pki::Certificate has them
   std::string serial = {};
   std::string fingerprint = {};
+  TimePoint not_after = {};
 };
 /// One session on one of `bgp.interfaces`.
 struct BgpStatus {
@@ -85,6 +86,7 @@ struct BgpStatus {
   /// The node's routes, or nothing if they are unknown. `advertised` is what the daemon exports; with a
   /// daemon that kiln does not manage, it is what OVN offers to that daemon.
   std::optional<resources::VrfSeen> vrf;
+  std::string configured_peer = {};  ///< "" on an unnumbered link
 };
 
 /// A managed router, or one of its gateway ports.

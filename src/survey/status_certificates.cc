@@ -16,6 +16,7 @@ void tell(const pki::Certificate& certificate, TimePoint now, CertificateStatus&
   if (!certificate.shape.organizational_unit.empty())
     status.subject += ",OU=" + certificate.shape.organizational_unit;
   status.days_left = std::chrono::floor<std::chrono::days>(certificate.not_after - now).count();
+  status.not_after = certificate.not_after;
   status.issuer = certificate.issuer_name;
   status.serial = certificate.serial;
   status.fingerprint = certificate.fingerprint;
