@@ -2,7 +2,7 @@ kiln_layer(render RANK 11
   SOURCES broken_checks.cc audit_json.cc audit_text.cc action_json.cc action_read.cc backup_json.cc backup_text.cc certificates_json.cc certificates_text.cc saved_plan.cc diag.cc diag_formats.cc diag_json.cc diag_sarif.cc doctor_json.cc doctor_text.cc error_json.cc event_json.cc history_json.cc history_runs.cc history_text.cc host_rows.cc
     drops_json.cc drops_text.cc
     html_page.cc
-    gauges.cc
+    gauges.cc doctor_metrics.cc
     instance_groups.cc plan_access.cc plan_html.cc
     status_html.cc
     test_html.cc
@@ -16,6 +16,7 @@ kiln_layer(render RANK 11
     diag_formats_test.cc diag_golden_test.cc diag_mutation_test.cc diag_robustness_test.cc diag_test.cc host_diag_golden_test.cc slug_test.cc
     golden_for_test.cc samples_history_for_test.cc samples_plan_for_test.cc samples_report_for_test.cc schema_for_test.cc
     drops_test.cc
+    doctor_metrics_test.cc
     picture_overview_test.cc status_html_test.cc
     fleet_test.cc port_list_test.cc
   TEST_LINK kiln_config)

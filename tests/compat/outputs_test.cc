@@ -10,6 +10,7 @@
 #include "render/backup_text.h"
 #include "render/certificates.h"
 #include "render/doctor_json.h"
+#include "render/doctor_metrics.h"
 #include "render/event_json.h"
 #include "render/golden_for_test.h"
 #include "render/history_json.h"
@@ -253,6 +254,34 @@ TEST(Outputs, metrics) {
   memory.planned_at = "2026-11-21T03:52:26Z";
   render::expect_golden("outputs/metrics.prom",
                         render::watched_metrics(full_pass(), memory, full_status(), full_trust(), {}));
+}
+
+/// tests/sandbox/metrics.bats also runs the dashboard on this output, so it has a sample of every metric.
+TEST(Outputs, doctor_metrics) {
+  survey::Checkup checkup{"edge", {{"quorum", "", {}}}};
+  checkup.checks.back().fail("n1", "", "");
+  survey::Measurements& all = checkup.measurements;
+  all.nodes["n1"] = {.reachable = true,
+                     .in_maintenance = false,
+                     .services_up = {{"central", true}},
+                     .northd_up = true,
+                     .northd_active = true,
+                     .controller_connected = true,
+                     .controller_lag = 1,
+                     .active_gateways = 2,
+                     .bgp_sessions_up = {{{"eth2", "192.0.2.1"}, true}},
+                     .advertised_routes = 3,
+                     .learned_routes = 4};
+  all.databases["OVN_Northbound"] = {true, 5, {{"n1", {true, true, 6}}}};
+  all.northd_lag = 7;
+  all.certificate_expiry = {{{"n1", "ovn-northbound", false}, TimePoint(std::chrono::days(2))},
+                            {{"n1", "ovn-northbound", true}, TimePoint(std::chrono::days(1))}};
+  all.gateways = {{"active", 2}, {"maintenance", 0}, {"unbound", 0}, {"unknown", 0}};
+  all.vips = {{"down", 0}, {"unknown", 0}, {"up", 1}};
+  all.backends = {{"down", 0}, {"offline", 1}, {"online", 2}, {"unchecked", 0}, {"unknown", 0}};
+  render::expect_golden(
+      "outputs/doctor-metrics.prom",
+      render::doctor_metrics({"/srv/kiln/edge/kiln.toml", {}, TimePoint(Duration(1500))}, checkup));
 }
 
 }  // namespace
