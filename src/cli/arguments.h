@@ -48,6 +48,7 @@ struct Arguments {
   std::string word;                                 ///< the shell of completion, the command of man
   std::string out;                                  ///< where plan saves what it made, or ""
   std::string json_into;                            ///< where the result goes as JSON, or ""
+  std::string metrics_file;                         ///< where doctor writes its metrics, or ""
   std::size_t most_bytes = render::kMarkdownBytes;  ///< of Markdown
   std::string format;                               ///< of --format, or ""
   std::string graph;                                ///< "dot", "mermaid" or ""

@@ -132,6 +132,7 @@ Candidates of_kind(const std::string& kind, const Before& before, const World& w
       {"PICTURE", {"svg", "dot", "mermaid"}},
       {"REPORT", {"text", "json", "sarif"}},
       {"SUMMARY", {"text", "toml", "json"}},
+      {"RESULT", {"text", "json", "prometheus"}},
       {"STYLE", {"auto", "lines", "actions", "json"}},
       {"DB", {"nb", "sb"}},
       {"MODE", {"self-signed", "provided"}},

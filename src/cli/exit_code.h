@@ -19,6 +19,7 @@ enum class ExitCode {
   rows_restored = 11,   ///< a check broke; the rows were restored, and it passes again
   restore_failed = 12,  ///< the rows could not be restored, or the check still fails
   usage = 64,           ///< sysexits(3) EX_USAGE
+  not_written = 73,     ///< sysexits(3) EX_CANTCREAT: the file of `doctor --metrics-file`
 };
 
 }  // namespace kiln::cli

@@ -74,6 +74,11 @@ const std::vector<Case>& cases() {
       {"not_healthy", ExitCode::failed, {"status"}},
       {"doctor_without_an_authority", ExitCode::check_failed, {"doctor"}},
       {"doctor_that_can_look_at_nothing", ExitCode::failed, {"doctor"}, silence},
+      {"doctor_that_cannot_write_its_metrics",
+       ExitCode::not_written,
+       {"doctor", "--metrics-file=kiln.prom"},
+       [](Controller& controller) { controller.files.readonly = "kiln.prom"; }},
+      {"doctor_with_two_formats", ExitCode::usage, {"doctor", "--format=prometheus", "--json"}},
       {"no_such_step", ExitCode::failed, {"explain", "no/such:step", "p.json"}, save_plan},
       {"changes_if_asked_for", ExitCode::pending, {"plan", "--detailed-exitcode"}},
       {"a_file_with_a_mistake", ExitCode::invalid, {"apply", "--auto-approve"}, damage_file},
@@ -108,7 +113,19 @@ TEST(ExitCode, each_has_a_case) {
   for (const Case& one : cases()) tested.insert(static_cast<int>(one.code));
   // 6 takes hosts that another run holds (tests/lab/lease.bats); 8 and 9 come with the commands that need
   // them.
-  EXPECT_EQ(tested, (std::set{0, 1, 2, 3, 4, 5, 7, 10, 64}));
+  EXPECT_EQ(tested, (std::set{0, 1, 2, 3, 4, 5, 7, 10, 64, 73}));
+}
+
+TEST(DoctorMetrics, no_check_passes_if_no_node_is_reachable) {
+  Controller controller;
+  controller.files.files = {{"kiln.toml", kOneNode}};
+  silence(controller);
+  const Ran ran = controller.run({"doctor", "--format=prometheus"});
+  EXPECT_EQ(ran.code, ExitCode::failed);
+  for (const std::string check : {"hosts", "quorum", "overrides", "plan"})
+    EXPECT_TRUE(ran.out.contains("check=\"" + check + "\",verdict=\"unknown\"} 1\n")) << check;
+  EXPECT_FALSE(ran.out.contains("verdict=\"pass\"} 1"));
+  EXPECT_TRUE(ran.out.contains("node=\"n1\"} 0\n# HELP kiln_doctor_node_maintenance")) << ran.out;
 }
 
 }  // namespace

@@ -96,6 +96,7 @@ const std::vector<ExitMeaning>& exit_meanings() {
       {11, "A check broke, and `on-failed-check = \"rollback\"` restored the rows. The check passes again."},
       {12, "A check broke, and the rows could not be restored, or the check still fails."},
       {64, "The command line is invalid."},
+      {73, "The file of `doctor --metrics-file` could not be written."},
   };
   return meanings;
 }

@@ -82,8 +82,8 @@ void remind_of_sandbox(const Arguments& arguments, Screen& screen) {
     screen.talk("note: this is the sandbox, so add --sandbox to any kiln command that is suggested above\n");
 }
 
-ExitCode run_on_sandbox(decltype(CommandSpec::run) command, const Arguments& arguments, World& world,
-                        Screen& screen) {
+ExitCode run_on_sandbox(const std::function<ExitCode(const Arguments&, World&, Screen&)>& command,
+                        const Arguments& arguments, World& world, Screen& screen) {
   // A saved plan names its configuration itself.
   if (is_saved_plan(arguments.file, world)) return command(arguments, world, screen);
   const Result<sandbox::Sandbox> found = sandbox::find(arguments.file, world.environment);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -32,7 +33,7 @@ void remind_of_sandbox(const Arguments& arguments, Screen& screen);
 
 /// Runs a command that has --sandbox. It fails if the sandbox is missing, or if one of its daemons has died
 /// before or during the command.
-ExitCode run_on_sandbox(decltype(CommandSpec::run) command, const Arguments& arguments, World& world,
-                        Screen& screen);
+ExitCode run_on_sandbox(const std::function<ExitCode(const Arguments&, World&, Screen&)>& command,
+                        const Arguments& arguments, World& world, Screen& screen);
 
 }  // namespace kiln::cli

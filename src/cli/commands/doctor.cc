@@ -6,7 +6,9 @@
 #include "cli/option_values.h"
 #include "cli/sandbox_target.h"
 #include "cli/session.h"
+#include "config/paths.h"
 #include "render/doctor_json.h"
+#include "render/doctor_metrics.h"
 #include "render/doctor_text.h"
 #include "render/json_text.h"
 #include "render/problem_list.h"
@@ -14,20 +16,14 @@
 namespace kiln::cli {
 namespace {
 
-ExitCode run_doctor(const Arguments& arguments, World& world, Screen& screen) {
-  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;
-  const RunInput& desired = wanted->desired;
-  Session session(desired, world, arguments, screen);
-  const survey::Checkup checkup = survey::examine(desired, session.seams(), session.limits());
-  screen.withdraw(checkup.confirmed);
-  screen.findings({}, wanted->sources);
-  screen.progress().clear_for_result();
-  const bool summary = !arguments.verbose && render::is_large_fleet(desired.nodes.size());
-  screen.result([&] { return render::doctor_text(checkup, screen.out_style(), summary); },
-                [&] { return render::json_text(render::doctor_json(checkup)); });
-  if (checkup.verdict() != survey::Health::pass) remind_of_sandbox(arguments, screen);
-  switch (checkup.verdict()) {
+std::string take_doctor_format(Arguments& arguments, const std::string& value) {
+  arguments.json = arguments.json || value == "json";
+  arguments.format = value;
+  return one_of(value, {"text", "json", "prometheus"});
+}
+
+ExitCode doctor_exit_code(survey::Health verdict) {
+  switch (verdict) {
     case survey::Health::pass:
       return ExitCode::done;
     case survey::Health::warn:
@@ -37,6 +33,52 @@ ExitCode run_doctor(const Arguments& arguments, World& world, Screen& screen) {
       return ExitCode::check_failed;
   }
   return ExitCode::failed;
+}
+
+/// Runs the checks and prints the result. Sets `metrics` unless it stops before the checks.
+ExitCode examine_deployment(const Arguments& arguments, World& world, Screen& screen, render::DoctorRun run,
+                            std::string& metrics) {
+  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
+  if (!wanted) return ExitCode::invalid;
+  const RunInput& desired = wanted->desired;
+  Session session(desired, world, arguments, screen);
+  const survey::Checkup checkup = survey::examine(desired, session.seams(), session.limits());
+  run.ended = world.clock.now();
+  metrics = render::doctor_metrics(run, checkup);
+  screen.withdraw(checkup.confirmed);
+  screen.findings({}, wanted->sources);
+  screen.progress().clear_for_result();
+  const bool as_metrics = arguments.format == "prometheus";
+  const bool summary = !arguments.verbose && render::is_large_fleet(desired.nodes.size());
+  screen.result(
+      [&] { return as_metrics ? metrics : render::doctor_text(checkup, screen.out_style(), summary); },
+      [&] { return render::json_text(render::doctor_json(checkup)); });
+  if (checkup.verdict() != survey::Health::pass && !as_metrics) remind_of_sandbox(arguments, screen);
+  return doctor_exit_code(checkup.verdict());
+}
+
+ExitCode run_doctor(const Arguments& arguments, World& world, Screen& screen) {
+  if (arguments.json && arguments.format == "prometheus") {
+    screen.error("--json and --format=prometheus both print to stdout", "use --json-into FILE for the JSON");
+    return ExitCode::usage;
+  }
+  render::DoctorRun run{config::absolute_path(arguments.file, ""), world.clock.now(), {}};
+  std::string metrics;
+  const auto examine = [&](const Arguments&, World&, Screen&) {
+    return examine_deployment(arguments, world, screen, run, metrics);
+  };
+  const ExitCode code = arguments.sandbox ? run_on_sandbox(examine, arguments, world, screen)
+                                          : examine(arguments, world, screen);
+  if (metrics.empty()) {  // the results of an earlier run must not stay in the file
+    run.ended = world.clock.now();
+    metrics = render::incomplete_doctor_metrics(run);
+    if (arguments.format == "prometheus") screen.result(metrics);
+  }
+  if (arguments.metrics_file.empty()) return code;
+  const Result<> written = world.files.write(arguments.metrics_file, metrics, 0644);
+  if (written) return code;
+  screen.error(written.error().text(), "the metrics were not saved");
+  return ExitCode::not_written;
 }
 
 }  // namespace
@@ -52,10 +94,18 @@ CommandSpec doctor_command() {
               "Each check reports PASS, WARN, FAIL or UNKNOWN (the check could not run), with details and "
               "a suggested fix. Exits with 0 if all checks pass, 1 after a WARN or UNKNOWN, and 2 after a "
               "FAIL.\n\n"
-              "With more than 12 nodes, the output is a summary, and -v lists everything.",
+              "With more than 12 nodes, the output is a summary, and -v lists everything.\n\n"
+              "The metrics for Prometheus are also printed and written if doctor cannot run its checks.",
           .example = "kiln doctor --json",
           .takes_file = true,
-          .options = {kSandbox, kJson, kJsonInto},
+          .options = {kSandbox,
+                      kJson,
+                      kJsonInto,
+                      {"--format", "RESULT", "output format: text, json or prometheus", nullptr,
+                       take_doctor_format},
+                      {"--metrics-file", "FILE", "also replace FILE atomically with metrics for Prometheus",
+                       nullptr, take_new_file<&Arguments::metrics_file>}},
+          .starts_sandbox = true,  // run_doctor() checks for it, because a missing one shows in the metrics
           .run = run_doctor};
 }
 
