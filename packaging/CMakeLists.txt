@@ -13,7 +13,8 @@ install(DIRECTORY vdsm/ DESTINATION libexec/vdsm/hooks FILE_PERMISSIONS
 install(DIRECTORY systemd/ DESTINATION lib/systemd/system)
 install(DIRECTORY firewalld/ DESTINATION lib/firewalld/services)
 foreach(script finish.py libraries.py)
-  install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY
+  install(CODE monitoring DESTINATION share/kiln)
+install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY
     COMMAND \"${CMAKE_CURRENT_SOURCE_DIR}/${script}\" \"$<TARGET_FILE:kiln>\" \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}\")")
 endforeach()
 

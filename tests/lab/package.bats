@@ -18,7 +18,7 @@ runs_on() {
     kiln validate doc/kiln/examples/bgp.toml
     ls man/man1/kiln-watch.1.gz bash-completion/completions/kiln kiln/schemas/kiln.schema.json doc/kiln/copyright
     systemd-analyze verify --man=no --recursive-errors=no kiln-watch@a.timer kiln-watch@a.service kiln-backup@a.timer \
-      kiln-backup@a.service kiln-serve.service doc/kiln/examples/ci/timer/kiln-pipeline.*'
+      kiln-backup@a.service kiln-serve.service kiln-doctor@a.timer kiln-doctor@a.service doc/kiln/examples/ci/timer/kiln-pipeline.*'
 }
 
 @test "Debian 13, where it makes a deployment, and its unit watches" {
