@@ -82,6 +82,9 @@ cut_off() {
   run kiln doctor "$file"
   shows "BGP is up on n2 and n3 (2 sessions, 3 advertised, 2 learned, 2 by ECMP)"
   [[ $output != *@(next hop|-brg)* ]]
+  run kiln doctor "$file" --format=prometheus
+  [ "$(grep -c '^kiln_doctor_bgp_session_up{.*peer=""} 1$' <<< "$output")" = 4 ]
+  shows 'bgp_advertised_routes{*node="n2"} 3 *bgp_learned_routes{*node="n2"} 2 '
   kiln import --ssh-known-hosts "$(lab path)/known_hosts" --ssh-identity "$(lab path)/key" \
     --host "$(address n1)" --host "$(address n2)" --host "$(address n3)" imported.toml
   grep -x 'asn = 4210000001' imported.toml
