@@ -19,25 +19,7 @@ namespace {
 
 constexpr int kEthernetMtu = 1500;
 
-HostRoute default_route_by(const Ip& gateway) {
-  return {{{gateway.v6, 0}, 0}, gateway};
-}
-
-/// A client that gets classless routes ignores the option `router` (RFC 3442).
-std::vector<HostRoute> routes_from_dhcp(const network::Row& dhcp) {
-  std::vector<HostRoute> routes;
-  for (const char* const option : {"classless_static_route", "ms_classless_static_route"}) {
-    const std::vector<Prefix> words = addresses_in_option(dhcp.option(option));
-    for (std::size_t at = 0; at + 1 < words.size(); at += 2)
-      routes.push_back({words[at].network(), words[at + 1].address.value == 0
-                                                 ? std::nullopt
-                                                 : std::optional(words[at + 1].address)});
-    if (!routes.empty()) return routes;
-  }
-  if (const std::vector<Prefix> routers = addresses_in_option(dhcp.option("router")); !routers.empty())
-    routes.push_back(default_route_by(routers.front().address));
-  return routes;
-}
+using network::default_route_by;
 
 void configure_by_dhcp(const network::Row& dhcp, Port& port) {
   std::optional<Prefix> subnet = Prefix::parse(dhcp.text("cidr"));
@@ -51,7 +33,7 @@ void configure_by_dhcp(const network::Row& dhcp, Port& port) {
     address.mtu = number_in<int>(dhcp.option("mtu"));
     if (!served.contains(address.ip)) continue;
     address.subnet = subnet->network();
-    address.routes = routes_from_dhcp(dhcp);
+    address.routes = network::routes_from_dhcp(dhcp);
   }
 }
 
@@ -242,17 +224,6 @@ void configure_host(const network::Model& model, const network::Row& row, const 
   if (workload != nullptr) configure_by_workload(*workload, port);
   read_port_security(row, port);
   add_derived_addresses(row, links, port);
-}
-
-std::vector<Prefix> addresses_in_option(const std::string& value) {
-  std::string words = value;
-  std::ranges::replace_if(
-      words, [](char letter) { return letter == '{' || letter == '}' || letter == ','; }, ' ');
-  std::vector<Prefix> addresses;
-  network::for_each_word(words, [&](std::string_view word) {
-    if (const auto prefix = Prefix::parse(word)) addresses.push_back(*prefix);
-  });
-  return addresses;
 }
 
 std::optional<Ip> name_server_of(const network::Model& model, const network::Row& port) {

@@ -8,17 +8,15 @@
 #include "base/ip.h"
 #include "base/uuid.h"
 #include "model/spec.h"
+#include "network/host_settings.h"
 #include "network/model.h"
 
 /// The simulated host of a switch port has all that the rows tell a real one, or let it do.
 
 namespace kiln::checks {
 
-struct HostRoute {
-  Prefix prefix;
-  std::optional<Ip> gateway = {};  ///< nothing for a network on the link
-  bool operator==(const HostRoute&) const = default;
-};
+using network::addresses_in_option;
+using network::HostRoute;
 
 /// An IP address of a host, with the settings that go with it.
 struct HostAddress {
@@ -82,8 +80,6 @@ std::vector<const network::Row*> virtual_parents(const network::Model& model, co
 void configure_host(const network::Model& model, const network::Row& row, const WorkloadSpec* workload,
                     Port& port);
 
-/// The addresses in a value of OVN's DHCP options, such as "{10.0.0.0/8,10.0.1.1}".
-std::vector<Prefix> addresses_in_option(const std::string& value);
 /// The resolver that the rows give a host, preferably one of IPv4.
 std::optional<Ip> name_server_of(const network::Model& model, const network::Row& port);
 

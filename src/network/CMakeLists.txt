@@ -1,5 +1,5 @@
 kiln_layer(network RANK 4
-  SOURCES address_owners.cc audit.cc balancer_holders.cc finding.cc former_keys.cc gateways.cc hairpin.cc model.cc network_index.cc ports.cc prefetch.cc provider_gateways.cc row.cc rules.cc selectors.cc
+  SOURCES address_owners.cc audit.cc balancer_holders.cc finding.cc former_keys.cc gateways.cc hairpin.cc host_settings.cc model.cc network_index.cc ports.cc prefetch.cc provider_gateways.cc row.cc rules.cc selectors.cc
     rules/acls.cc rules/addresses.cc rules/chassis.cc rules/dhcp.cc rules/dns.cc rules/gateways.cc rules/health_checks.cc rules/ipam.cc
     rules/load_balancers.cc rules/matches.cc rules/port_references.cc rules/routing.cc rules/row_settings.cc
     rules/switch_ports.cc rules/syntax.cc rules/unused_rows.cc rules/virtual_addresses.cc

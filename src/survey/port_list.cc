@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "base/ip.h"
-#include "base/number.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/sugar/expand.h"
@@ -22,6 +21,7 @@
 #include "model/fact.h"
 #include "model/run_input.h"
 #include "model/spec.h"
+#include "network/host_settings.h"
 #include "network/model.h"
 #include "network/ports.h"
 #include "resources/context.h"
@@ -49,16 +49,6 @@ std::vector<std::string> ips_in(std::string text) {
   return ips;
 }
 
-/// By port: a workload with the addresses, gateways and MTU that kiln would give it.
-std::map<std::string, WorkloadSpec> default_hosts(const Desired& desired) {
-  Desired hosts;
-  hosts.rows = desired.rows;
-  for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port()))
-    hosts.workloads[key].port = key;
-  config::complete_workloads(hosts);
-  return std::move(hosts.workloads);
-}
-
 /// The DNS domain of each switch.
 std::map<std::string, std::string> dns_domains(const Desired& desired) {
   Desired scratch;
@@ -73,8 +63,7 @@ std::map<std::string, std::string> dns_domains(const Desired& desired) {
 /// Describes ports from the configuration alone.
 class ConfiguredPorts {
  public:
-  explicit ConfiguredPorts(const Desired& desired)
-      : model_(desired), hosts_(default_hosts(desired)), domains_(dns_domains(desired)) {
+  explicit ConfiguredPorts(const Desired& desired) : model_(desired), domains_(dns_domains(desired)) {
     for (const auto& [name, workload] : desired.workloads) nodes_[workload.port] = workload.node;
     for (const auto& [name, group] : desired.rows_of(catalog::port_group()))
       if (!group.generated)
@@ -130,38 +119,18 @@ class ConfiguredPorts {
     return found;
   }
 
-  HostSettings settings_of(const Row& row) const {
+  HostSettings settings_of(const Row& row) {
     const RowSpec& on = *row.parent->spec();
-    const WorkloadSpec& host = hosts_.at(row.label());
-    HostSettings settings{.addresses = host.ips(),
-                          .gateways = {},
-                          .dns_servers = {},
-                          .dns_domain = domains_.at(on.name),
-                          .mtu = std::nullopt};
-    if (on.places.has("mtu") || model_.localnets_of(*row.parent).empty()) settings.mtu = host.mtu;
-    std::vector<std::string> gateways;
-    for (const char* const key : {"dhcpv4-options", "dhcpv6-options"}) {
-      const Row* dhcp = model_.reference(row, key);
-      if (dhcp == nullptr) continue;
-      std::ranges::move(ips_in(dhcp->option("router")), std::back_inserter(gateways));
-      std::ranges::move(ips_in(dhcp->option("dns_server")), std::back_inserter(settings.dns_servers));
-      if (const auto mtu = number_in<int>(dhcp->option("mtu"))) settings.mtu = mtu;
-    }
-    if (settings.dns_servers.empty()) settings.dns_servers = on.texts("dns-servers");
-    gateways.push_back(host.gateway);
-    std::ranges::copy(host.other_gateways, std::back_inserter(gateways));
-    const std::vector<std::string> own = ip_texts(row);
-    for (const bool v6 : {false, true}) {
-      const auto first = std::ranges::find_if(gateways, [&](const std::string& ip) {
-        return !ip.empty() && ip.contains(':') == v6 && std::ranges::count(own, ip) == 0;
-      });
-      if (first != gateways.end()) settings.gateways.push_back(*first);
-    }
-    return settings;
+    const network::HostSettings host = hosts_.try_emplace(on.name, model_, on).first->second.settings_of(row);
+    return {.addresses = host.addresses,
+            .gateways = host.gateways,
+            .dns_servers = host.dns_servers,
+            .dns_domain = domains_.at(on.name),
+            .mtu = host.mtu};
   }
 
   network::Model model_;
-  std::map<std::string, WorkloadSpec> hosts_;
+  std::map<std::string, network::SwitchHosts> hosts_;  ///< by switch
   std::map<std::string, std::string> domains_;
   std::map<std::string, std::string> nodes_;
   std::set<std::string> canonical_;  ///< the names that reverse lookups give
