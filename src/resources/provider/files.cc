@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "resources/paths.h"
+#include "resources/program_copy.h"
 #include "resources/provider/provider.h"
 
 namespace kiln::resources {
@@ -49,7 +50,7 @@ WantedBy=multi-user.target
 
 std::string provider_unit_text(const ProviderSpec& provider) {
   constexpr int kFirstUnprivilegedPort = 1024;
-  const std::string copy = fmt::format("{0}/ld.so --library-path {0} {0}/kiln", kProviderProgramDirectory);
+  const std::string copy = program_copy_command(kProviderProgramDirectory);
   return fmt::format(
       kProviderUnitText, fmt::arg("user", kProviderName), fmt::arg("programs", kProviderProgramDirectory),
       fmt::arg("files", kProviderDirectory), fmt::arg("unit", unit_path(kProviderUnit)),

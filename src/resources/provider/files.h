@@ -11,9 +11,6 @@ namespace kiln::resources {
 inline std::string provider_configuration_path() {
   return std::string(kProviderDirectory) + "/kiln.toml";
 }
-inline std::string provider_program_path(const std::string& name) {
-  return std::string(kProviderProgramDirectory) + '/' + name;
-}
 
 /// The provider's configuration and unit on a node, by path.
 std::map<std::string, std::string> provider_texts(const Context& context, const NodeSpec& node);

@@ -12,6 +12,7 @@
 #include "resources/daemon.h"
 #include "resources/kinds.h"
 #include "resources/paths.h"
+#include "resources/program_copy.h"
 #include "resources/provider/files.h"
 #include "resources/provider/gateways.h"
 #include "resources/steps.h"
@@ -150,20 +151,9 @@ class ProviderResource : public Resource {
   }
 
   std::vector<Action> program_actions(const Facts& facts) const {
-    std::map<std::string, std::string> there = seen_in(facts).digests;
-    std::vector<Action> actions;
-    const auto* own = look_.program.empty() ? facts.seen<TextSeen>(kController, ProgramLook{}) : nullptr;
-    for (const std::string& line : split(own == nullptr ? "" : own->text, '\n')) {
-      const std::vector<std::string> words = split(line, ' ');
-      if (words.size() < 3) continue;
-      const std::string path = provider_program_path(words[1]);
-      if (const auto copy = there.extract(path); copy && copy.mapped() == words[0]) continue;
-      actions.emplace_back(CopyFile{path, line.substr(words[0].size() + words[1].size() + 2), words[0]});
-      if (words[1] == "ld.so") actions.emplace_back(SetMode{path, 0755, "root"});
-    }
-    for (const auto& [path, digest] : there)
-      if (path.starts_with(kProviderProgramDirectory)) actions.emplace_back(RemoveFile{path});
-    return actions;
+    return program_copy_actions(
+        kProviderProgramDirectory, seen_in(facts).digests,
+        look_.program.empty() ? facts.seen<TextSeen>(kController, ProgramLook{}) : nullptr);
   }
 
   ProviderLook look_;

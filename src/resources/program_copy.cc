@@ -1,0 +1,34 @@
+#include "resources/program_copy.h"
+
+#include <fmt/format.h>
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "base/text.h"
+
+namespace kiln::resources {
+
+std::string program_copy_command(const std::string& directory) {
+  return fmt::format("{0}/ld.so --library-path {0} {0}/kiln", directory);
+}
+
+std::vector<Action> program_copy_actions(const std::string& directory,
+                                         std::map<std::string, std::string> digests,
+                                         const TextSeen* program) {
+  std::vector<Action> actions;
+  for (const std::string& line : split(program == nullptr ? "" : program->text, '\n')) {
+    const std::vector<std::string> words = split(line, ' ');
+    if (words.size() < 3) continue;
+    const std::string path = directory + '/' + words[1];
+    if (const auto copy = digests.extract(path); copy && copy.mapped() == words[0]) continue;
+    actions.emplace_back(CopyFile{path, line.substr(words[0].size() + words[1].size() + 2), words[0]});
+    if (words[1] == "ld.so") actions.emplace_back(SetMode{path, 0755, "root"});
+  }
+  for (const auto& [path, digest] : digests)
+    if (path.starts_with(directory + '/')) actions.emplace_back(RemoveFile{path});
+  return actions;
+}
+
+}  // namespace kiln::resources
