@@ -19,7 +19,7 @@ kiln_layer(config RANK 5
     sugar/expand.cc sugar/expand_bgp.cc sugar/expand_uplink.cc sugar/kept_addresses.cc sugar/range.cc
     sugar/dns_names.cc sugar/floating_ips.cc sugar/forwards.cc sugar/load_balancers.cc sugar/peers.cc
     sugar/physnet_uplinks.cc sugar/port_addresses.cc sugar/rate_limits.cc sugar/security_groups.cc sugar/shorthands.cc
-    sugar/subnets.cc sugar/subnet_options.cc sugar/security_acls.cc checks/check_provider.cc sugar/wiring.cc sugar/workload_defaults.cc
+    sugar/subnets.cc sugar/subnet_options.cc sugar/security_acls.cc checks/check_podman.cc checks/check_provider.cc sugar/wiring.cc sugar/workload_defaults.cc
     sugar/audit_mode.cc sugar/router_defaults.cc sugar/security_exceptions.cc sugar/security_warnings.cc
     sugar/shared_addresses.cc sugar/subnet_warnings.cc
     syntax/chunks.cc syntax/invisible.cc syntax/layout.cc syntax/meant.cc syntax/quotes.cc syntax/read.cc syntax/readable.cc

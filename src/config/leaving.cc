@@ -10,6 +10,7 @@ void take_out(NodeSpec& node) {
   node.client.reset();
   node.bridges.clear();
   node.bgp.interfaces.clear();
+  node.podman.networks.clear();
 }
 
 Desired taken_out(Desired desired) {

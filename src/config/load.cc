@@ -88,6 +88,9 @@ Loaded load_documents(const std::string& path, const FileIo& files, const FileIo
   if (document.root) {
     if (networks == Networks::dropped) drop_networks(*document.root);
     Decoded decoded = decode(*document.root, loaded.diags);
+    // The podman networks of nodes name switches, which are then unknown.
+    if (networks == Networks::dropped)
+      std::erase_if(decoded.references, [](const Reference& to) { return to.table == "switches"; });
     // Every key is known and every value has its normal form, or an error says so.
     Desired& desired = decoded.desired;
     desired.chassis_digest = chassis_digest(*document.root);

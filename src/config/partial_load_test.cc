@@ -44,6 +44,7 @@ TEST(LoadDespiteNetworks, keeps_the_hosts_whatever_is_wrong_with_the_networks) {
         "<<<<<<< ours\n\n# web\n[switches.a]\n=======\n>>>>>>> theirs",
         "<<<<<<< ours\n=======\n[switches.b]\n>>>>>>> theirs",
         "<<<<<<< ours\nswitches.a.mtu = 1400\n=======\nswitches.a.mtu = 1300\n>>>>>>> theirs",
+        "[defaults.node.podman]\nnetworks = ['a']\n[switches.a]\nmtu = 1",
         "[provider]\nshared-networks = ['a']\nauth = 'none'\n[switches.a]\nmtu = 1"}) {
     SCOPED_TRACE(mistake);
     const Loaded loaded = load_with_hosts(mistake);

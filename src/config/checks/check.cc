@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "config/checks/check_podman.h"
 #include "config/checks/check_provider.h"
 #include "config/checks/logical_network.h"
 #include "config/checks/remotes.h"
@@ -33,6 +34,7 @@ void check(Decoded& decoded, const SourceTexts& sources, Diags& diags) {
   check_logging(decoded.desired, found);
   check_nodes(decoded.desired, found);
   check_host_network(decoded.desired, found);
+  check_podman(decoded.desired, found);
   check_maintenance(decoded.desired, found);
   check_underlay(decoded.desired, found);
   if (has_rows) {
