@@ -91,6 +91,19 @@ class LookScriptRun : public testing::Test {
   std::string directory_;
 };
 
+TEST_F(LookScriptRun, lists_the_digest_mode_and_mark_of_files) {
+  std::filesystem::create_directories(path("folder/deeper"));
+  const std::string marked = make_file("folder/a", "abc", 0755);
+  const std::string empty = make_file("b c", "");
+  const DigestsLook digests{.paths = {path("folder"), path("missing"), empty}, .mark = "bc"};
+  const Facts facts = look({digests});
+  const auto* seen = facts.seen<TextSeen>(kHost, digests);
+  ASSERT_TRUE(seen) << facts.unknown(kHost, digests).value_or("absent");
+  EXPECT_EQ(seen->text, "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad 755 yes " + marked +
+                            "\ne3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855 644 no " +
+                            empty);
+}
+
 TEST_F(LookScriptRun, reads_any_content_of_a_file) {
   std::string bytes = kNonce + " 0 \nexit 44\n44\n";
   for (int byte = 0; byte < 256; ++byte) bytes += static_cast<char>(byte);

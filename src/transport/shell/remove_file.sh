@@ -4,7 +4,7 @@ remove_file() {
   rm -f -- "$1"
   d=$(dirname -- "$1")
   case $d in
-    /etc/kiln | /etc/kiln/* | /var/cache/kiln/* | /etc/systemd/system/*.service.d)
+    /etc/kiln | /etc/kiln/* | /var/cache/kiln/* | /usr/local/lib/kiln-* | /etc/systemd/system/*.service.d)
       rmdir -- "$d" 2>/dev/null || true
       [ "$d" != /var/cache/kiln/packages ] || rmdir -- /var/cache/kiln 2>/dev/null || true
       [ "$d" != /etc/kiln/pki ] || rmdir -- /etc/kiln 2>/dev/null || true
