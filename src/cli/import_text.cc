@@ -157,6 +157,8 @@ std::string node_text(const NodeSpec& node, const survey::ImportNotes& notes) {
   if (node.client) text += entry("client", *node.client);
   if (!node.controller_options.empty())
     text += "controller-options = " + table_of(node.controller_options) + '\n';
+  if (!node.podman.networks.empty())
+    text += "podman = { networks = " + list_of(node.podman.networks) + " }\n";
   text += '\n' + speaker_text(node) + logging_text(node.logging, "nodes." + as_key(node.name) + '.');
   for (const auto& [daemon, own] : node.certs)
     text += "[nodes." + as_key(node.name) + ".certs." + as_key(daemon) + "]\n" + entry("key", own.key) +

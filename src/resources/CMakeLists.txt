@@ -10,6 +10,7 @@ kiln_layer(resources RANK 5
     provider/files.cc provider/gateways.cc provider/object_name.cc provider/provider.cc provider/published_settings.cc provider/seen.cc provider/user.cc
     clients/incus.cc clients/service.cc
     program_copy.cc
+    podman/network_files.cc podman/podman.cc program_copy.cc
     relay/relay.cc relay/remotes.cc relay/state.cc relay/unit.cc
     nb/global_options.cc nb/roster.cc nb/rows.cc nb/api_sequence.cc nb/deployment.cc nb/overlay_networks.cc
     rows/adoption.cc rows/global_marks.cc rows/newer_values.cc rows/references.cc rows/referrers.cc rows/renames.cc
@@ -28,4 +29,4 @@ kiln_layer(resources RANK 5
   TEST_LINK kiln_health)
 kiln_shell(resources bgp_links)
 # Only these files need the large JSON header.
-set_source_files_properties(provider/object_name.cc provider/published_settings.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(podman/network_files.cc provider/object_name.cc provider/published_settings.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

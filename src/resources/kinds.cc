@@ -18,6 +18,7 @@
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
+#include "resources/podman/podman.h"
 #include "resources/rows/rows.h"
 
 namespace kiln::resources {
@@ -290,6 +291,18 @@ std::vector<Kind> kinds_by_hand() {
        .marks_on = marks_of_workloads,
        .telling = {"address", "iface-id"},
        .majority = Majority::southbound},
+      {.name = kPodmanKind,
+       .ids = "podman/NODE",
+       .what =
+           "The podman networks of a node, and the netavark plug-in that connects containers to their ports.",
+       .from = "`[nodes.NAME.podman] networks`",
+       .holds = "`NETWORK.json` in `/etc/containers/networks` and `/etc/kiln/podman`; "
+                "`/usr/local/libexec/netavark/kiln`; a copy of kiln in `/usr/local/lib/kiln-podman`; unit "
+                "`kiln-podman`, which removes the ports of containers that are gone.",
+       .make = make_podman,
+       .marks_on = marks_of_podman,
+       .no_loss = any,
+       .majority = Majority::northbound},
       {.name = "asn",
        .ids = "asn/NODE",
        .what = "The AS number that a node was assigned from the range. It stays reserved after the node is "

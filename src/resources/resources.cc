@@ -21,6 +21,7 @@
 #include "resources/ovs/unwanted_bridge.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
+#include "resources/podman/podman.h"
 #include "resources/rows/unchanged_rows.h"
 
 namespace kiln::resources {
@@ -82,8 +83,8 @@ std::string how_to_bury(const NodeSpec& node) {
 Resources make_known_kinds(const Context& context, const Desired& desired) {
   Resources resources;
   for (const Kind& kind : kinds()) {
-    const bool needs_networks =
-        catalog::find_row_kind(kind.name) || kind.name == kWorkloadKind || kind.name == "global-options";
+    const bool needs_networks = catalog::find_row_kind(kind.name) || kind.name == kWorkloadKind ||
+                                kind.name == kPodmanKind || kind.name == "global-options";
     if (!needs_networks || desired.network_errors.empty()) kind.make(context, resources);
   }
   return resources;

@@ -19,6 +19,7 @@
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
+#include "resources/podman/podman.h"
 #include "survey/import_api_rows.h"
 #include "survey/import_ovirt.h"
 #include "survey/import_provider.h"
@@ -147,6 +148,7 @@ std::vector<Probe> import_probes(const Desired& hosts) {
     add(HostLook{});
     for (const char* daemon : resources::kBgpDaemons) add(resources::last_bgp_configuration(daemon));
     add(FileLook{resources::kPolicyPath});
+    add(FolderLook{resources::kPodmanPortsDirectory});
     for (const ServiceKind& service : service_kinds()) {
       if (!service.mark.empty()) add(FileLook{service.mark});
       if (service.has_own_unit())

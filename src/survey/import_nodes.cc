@@ -15,6 +15,7 @@
 #include "resources/ovs/rows.h"
 #include "resources/ovs/shared_list.h"
 #include "resources/paths.h"
+#include "resources/podman/podman.h"
 #include "resources/relay/relay.h"
 #include "resources/relay/remotes.h"
 #include "survey/import.h"
@@ -79,6 +80,7 @@ class Host {
       read_bridge_mappings(*ids);
       read_controller_options(*ids);
     }
+    read_podman();
     read_client();
     read_logging();
     if (node_.services.empty())
@@ -94,6 +96,14 @@ class Host {
   bool is_managed(const std::string& path) const {
     const auto* file = facts_.seen<FileSeen>(host_, FileLook{path});
     return file && file->content.starts_with(resources::file_mark(cluster_));
+  }
+
+  void read_podman() {
+    constexpr std::string_view kSuffix = ".json";
+    if (const auto* files = facts_.seen<TextSeen>(host_, FolderLook{resources::kPodmanPortsDirectory}))
+      for (const std::string& name : split(files->text, '\n'))
+        if (name.ends_with(kSuffix) && is_managed(resources::controller_environment_path()))
+          node_.podman.networks.push_back(name.substr(0, name.size() - kSuffix.size()));
   }
 
   /// In maintenance, ovn-controller and ovn-northd are masked, whichever of them the node has.

@@ -41,6 +41,7 @@ const std::map<std::string, Edit>& edits() {
          desired.packages.source = "files";
          desired.packages.brought = {{"ovn-common_25.03.0-1_amd64.deb", "/debs/a", std::string(64, 'a')}};
        }},
+      {"podman", [](RunInput& desired) { desired.nodes.at("n4").podman.networks = {"ls1"}; }},
       {"provider", add_provider},
       {"provider-user", add_provider},
       {"relay", [](RunInput& desired) { desired.nodes.at("n4").services.emplace_back("relay"); }},

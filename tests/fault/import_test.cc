@@ -115,6 +115,13 @@ TEST(Import, keeps_bonds_physnets_options_and_every_type_of_workload) {
   EXPECT_EQ(lab.desired.workloads.at("vm3").attach, "tap0");
 }
 
+TEST(Import, keeps_podman_networks) {
+  Lab lab(deployment(3));
+  lab.desired.nodes.at("n2").podman.networks = {"ls1", "ls2"};
+  EXPECT_THAT(plan_after_import(lab), IsEmpty());
+  EXPECT_EQ(lab.desired.nodes.at("n2").podman.networks.size(), 2U);
+}
+
 TEST(Import, keeps_a_node_in_maintenance) {
   Lab lab(deployment(3));
   EXPECT_THAT(apply_in_rounds(lab), IsEmpty());

@@ -118,6 +118,7 @@ const std::map<std::string, Edit>& edits() {
       {"nodes.logging.ovn-controller.levels", levels_of_n2(&LoggingSpec::ovn_controller)},
       {"nodes.logging.ovsdb-server.levels", levels_of_n2(&LoggingSpec::ovsdb_server)},
       {"nodes.logging.ovs-vswitchd.levels", levels_of_n2(&LoggingSpec::ovs_vswitchd)},
+      {"nodes.podman.networks", [](RunInput& desired) { n2(desired).podman.networks = {"ls1"}; }},
       {"nodes.state", [](RunInput& desired) { n2(desired).state = "maintenance"; }},
       {"address-sets.addresses",
        [](RunInput& desired) {

@@ -16,7 +16,7 @@ NAME = re.compile(r'(?<=["`:])kiln-[a-z][a-z0-9-]*(?=["`A-Z])|/(?:etc|var/lib)/k
 NOT_STORED = {
     "kiln-bgp-links", "kiln-bridge-", "kiln-copy", "kiln-firewall", "kiln-guard", "kiln-provider", "kiln-reach", "kiln-relay",
     "kiln-sandbox", "kiln-sandbox-", "kiln-ssh-", "kiln-stopped", "kiln-support", "kiln-support-", "kiln-witness",
-    "kiln-workload-", "/var/lib/kiln/install",
+    "kiln-podman", "kiln-workload-", "/var/lib/kiln/install",
     # Files that are generated from the configuration.
     "/etc/kiln/firewall", "/etc/kiln/log-", "/etc/kiln/ovn", "/etc/kiln/ovn-controller", "/etc/kiln/ovn-nb", "/etc/kiln/ovn-northd",
 }

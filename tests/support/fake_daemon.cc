@@ -175,6 +175,9 @@ Result<> launch_daemon(FakeHost& host, const std::string& name, FakeUnit& unit, 
     return {};
   }
   if (name == kRelayUnit) return launch_relay(host, unit);
+  if (name == "kiln-podman.service" && !host.exists("/usr/local/libexec/netavark/kiln"))
+    return fail(ErrorCode::failed, "the plug-in is missing");
+  if (name == "kiln-podman.service") return {};
   if (name == "kiln-provider.service") {
     unit.command_line = provider_digests(host);
     return {};

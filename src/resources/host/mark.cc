@@ -12,6 +12,7 @@
 #include "resources/nb/deployment.h"
 #include "resources/nb/roster.h"
 #include "resources/paths.h"
+#include "resources/podman/podman.h"
 #include "resources/provider/provider.h"
 #include "resources/steps.h"
 
@@ -97,11 +98,8 @@ class UnwantedMark : public Resource {
   std::optional<State> wanted() const override { return std::nullopt; }
   std::vector<Need> needs() const override {
     const std::string reason = "the host's ownership mark is removed last";
-    return {{trust_id(host()), reason},
-            {packages_id(host()), reason},
-            {openvswitch_id(host()), reason},
-            {provider_user_id(host()), reason},
-            {vrf_id(host()), reason}};
+    return {{trust_id(host()), reason},  {packages_id(host()), reason},      {openvswitch_id(host()), reason},
+            {podman_id(host()), reason}, {provider_user_id(host()), reason}, {vrf_id(host()), reason}};
   }
   Observation observe(const Facts& facts) const override {
     if (auto why = facts.unknown(host(), FileLook{kMarkPath})) return Unknown{*why};

@@ -188,9 +188,10 @@ class Packages : public Resource {
       packages.push_back("openvswitch-common");
     if (is_filtered && context.desired.firewall.manage == "nftables") packages.push_back("nftables");
     const auto here = [&](const auto& named) { return named.second.node == node.name; };
-    // Workloads on the userspace datapath need their checksum offload switched off.
-    if (node.bgp.is_on() ||
-        (node.integration_datapath() == "netdev" && std::ranges::any_of(context.desired.workloads, here)))
+    const bool has_guests =
+        !node.podman.networks.empty() || std::ranges::any_of(context.desired.workloads, here);
+    // Guests on the userspace datapath need their checksum offload switched off.
+    if (node.bgp.is_on() || (node.integration_datapath() == "netdev" && has_guests))
       packages.push_back("ethtool");
     if (node.bgp.is_on() && node.bgp.daemon != "none") packages.push_back(bgp_package(node, context.facts));
     std::ranges::sort(packages);
