@@ -190,8 +190,8 @@ void check_target(const Desired& desired, const Arguments& arguments, Diags& dia
 /// settings from the checkout, and loads the commit to apply by its revision.
 bool works_without_networks(const Arguments& arguments) {
   return arguments.renewals || (arguments.command == kWatchCommand && arguments.revision.empty()) ||
-         std::set<std::string>{"backup", "certs", "exec", "history", "lock", "logs", "status"}.contains(
-             arguments.command);
+         std::set<std::string>{"backup", "certs", "exec", "history", "lock", "logs", "status", "vif"}
+             .contains(arguments.command);
 }
 
 /// All but those that are asked for by name, and are of no use by halves.

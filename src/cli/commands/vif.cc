@@ -1,6 +1,9 @@
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <chrono>
+#include <cstddef>
+#include <iterator>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -15,18 +18,29 @@
 #include "catalog/catalog.h"
 #include "cli/commands/commands.h"
 #include "cli/libvirt_xml.h"
+#include "cli/netavark.h"
+#include "cli/session.h"
+#include "cli/vif_settings.h"
 #include "config/decoding/format.h"
 #include "config/load.h"
 #include "network/ports.h"
 #include "pki/digest.h"
 #include "resources/paths.h"
 #include "transport/process.h"
+#include "transport/vif_script.h"
 
 namespace kiln::cli {
 namespace {
 
 /// How the engine and vdsm name the driver.
 constexpr const char* kVdsmPlugin = "OVIRT_PROVIDER_OVN";
+/// A container may wait for the lock, the southbound database and ovn-controller.
+constexpr std::chrono::minutes kVifScriptTimeout{5};
+
+std::string take_vif_node(Arguments& arguments, const std::string& value) {
+  arguments.nodes = {value};
+  return "";
+}
 
 std::string take_vif_mac(Arguments& arguments, const std::string& value) {
   const std::optional<Mac> mac = parse_mac(value);
@@ -39,11 +53,35 @@ std::string take_vm_id(Arguments& arguments, const std::string& value) {
   return Uuid::parse(value) ? "" : "`" + value + "` is not a UUID";
 }
 
-Result<std::string> run_vsctl(std::vector<std::string> words) {
-  words.insert(words.begin(), {"ovs-vsctl", "--timeout=10"});
-  KILN_TRY_ASSIGN(const transport::Ended ended, transport::run_process(words, "", std::chrono::seconds(15)));
-  if (ended.exit_code != 0) return fail(ErrorCode::failed, std::string(trim(ended.errors)));
-  return std::string(trim(ended.output));
+/// The output of a script that succeeded.
+Result<std::string> vif_script_output(const Result<transport::Ended>& ended) {
+  if (!ended) return std::unexpected(ended.error());
+  if (ended->exit_code == 0) return ended->output;
+  const std::string why(trim(ended->errors));
+  return fail(ErrorCode::failed, why.empty() ? fmt::format("sh ended with code {}", ended->exit_code) : why);
+}
+
+Result<std::string> run_vif_script_here(const std::string& script) {
+  return vif_script_output(transport::run_process({"/bin/sh", "-s"}, script, kVifScriptTimeout));
+}
+
+/// Runs the script on the node of --node, which `file` defines, or else on this machine.
+Result<> run_vif_script(const std::string& script, const std::string& file, const Arguments& arguments,
+                        World& world, Screen& screen) {
+  if (arguments.nodes.empty()) {
+    KILN_TRY(run_vif_script_here(script));
+    return {};
+  }
+  Arguments of_file = arguments;
+  of_file.file = file;
+  const std::optional<Wanted> wanted = load_wanted(of_file, world, screen);
+  if (!wanted) return fail(ErrorCode::precondition, "no interface was changed");
+  const std::string& node = arguments.nodes.front();
+  Session session(wanted->desired, world, of_file, screen);
+  const Result<std::string> ran =
+      vif_script_output(session.seams().transport.run(node, script, kVifScriptTimeout));
+  if (!ran) return fail(ran.error(), node);
+  return {};
 }
 
 Result<> check_link_name(const std::string& name) {
@@ -52,29 +90,34 @@ Result<> check_link_name(const std::string& name) {
               config::in_backticks(name) + " is not " + config::wanted(Format::link_name));
 }
 
-/// It does not take a device from another bridge.
-Result<> unplug_interface(const std::string& link) {
-  KILN_TRY(check_link_name(link));
-  KILN_TRY(run_vsctl({"--if-exists", "del-port", "br-int", link}));
-  return {};
-}
-
-Result<> plug_interface(const std::string& link, const std::string& port, const VifArguments& vif) {
+Result<> plug_interface(const Arguments& arguments, const std::string& file, World& world, Screen& screen) {
+  const std::string& link = arguments.words[0];
+  const std::string& port = arguments.words[1];
   KILN_TRY(check_link_name(link));
   if (!config::is_normal(Format::northbound_name, port))
     return fail(ErrorCode::precondition, config::in_backticks(port) + " is not the name of a logical port");
-  KILN_TRY_ASSIGN(const std::string existing, run_vsctl({"--if-exists", "get", "Interface", link, "name"}));
-  std::vector<std::string> words{"--may-exist", "add-port", "br-int", link, "--", "set", "Interface", link};
-  // ovn-controller binds the port as soon as it sees iface-id, so that comes last.
-  for (const auto& [key, value] :
-       {std::pair("attached-mac", vif.mac), std::pair("vm-id", vif.vm_id),
-        std::pair("iface-status", std::string("active")), std::pair("iface-id", port)})
-    if (!value.empty()) words.push_back(fmt::format("external_ids:{}={}", key, nlohmann::json(value).dump()));
-  KILN_TRY(run_vsctl(std::move(words)));
-  KILN_TRY_ASSIGN(const std::string error, run_vsctl({"get", "Interface", link, "error"}));
-  if (error == "[]") return {};
-  if (existing.empty()) KILN_TRY(unplug_interface(link));
-  return fail(ErrorCode::failed, "Open vSwitch cannot use " + link + ": " + error);
+  const std::vector<std::string> settings =
+      interface_settings(port, {{"attached-mac", arguments.vif.mac}, {"vm-id", arguments.vif.vm_id}});
+  return run_vif_script(transport::plug_script(link, settings), file, arguments, world, screen);
+}
+
+Result<> unplug_interface(const Arguments& arguments, const std::string& file, World& world, Screen& screen) {
+  KILN_TRY(check_link_name(arguments.words[0]));
+  return run_vif_script(transport::unplug_script(arguments.words[0]), file, arguments, world, screen);
+}
+
+/// netavark reads an error from stdout. Rootless podman runs it as root of a user namespace.
+ExitCode run_netavark_plugin(const Arguments& arguments, World& world, Screen& screen) {
+  const std::string rootless_user = world.environment("_CONTAINERS_ROOTLESS_UID");
+  const Result<std::string> answer = answer_netavark(
+      arguments.words,
+      {.files = &world.files,
+       .is_root = geteuid() == 0 && (rootless_user.empty() || rootless_user == "0"),
+       .read_input = [&] { return std::string(std::istreambuf_iterator<char>(world.in), {}); },
+       .run = run_vif_script_here,
+       .warn = [&](const std::string& text) { screen.talk("kiln: warning: " + text + '\n'); }});
+  screen.result(answer ? *answer : netavark_error(answer.error()));
+  return answer ? ExitCode::done : ExitCode::failed;
 }
 
 /// vdsm gives a hook a file, which the hook changes.
@@ -149,8 +192,8 @@ Result<> show_interface(const std::string& key, const std::string& file, const W
     interface.tap = "tap" + pki::sha256(interface.port).substr(0, 11);
     screen.talk(
         fmt::format("warning: libvirt connects only ports whose `name` is a UUID. Give the port such a name, "
-                    "or run `kiln vif plug {} {}` after each start of the VM\n",
-                    interface.tap, quote(interface.port)));
+                    "or run `kiln vif plug --node NODE {} {}{}` after each start of the VM\n",
+                    interface.tap, quote(interface.port), file == Arguments{}.file ? "" : ' ' + quote(file)));
   }
   screen.result(interface_xml(interface));
   return {};
@@ -167,15 +210,28 @@ std::optional<Result<>> run_vif_verb(const Arguments& arguments, World& world, S
            : verb == "host-id" ? run_capabilities_hook(world)
                                : Result<>();
   }
-  if (verb == "plug" && words.size() == 2) return plug_interface(words[0], words[1], arguments.vif);
-  if (verb == "unplug" && words.size() == 1) return unplug_interface(words[0]);
+  // The configuration may follow the operands, if there is a node to look up in it.
+  const auto takes = [&](std::size_t operands) {
+    return words.size() == operands || (words.size() == operands + 1 && !arguments.nodes.empty());
+  };
+  const auto file_after = [&](std::size_t operands) {
+    return words.size() > operands ? words.back() : arguments.file;
+  };
+  if (verb == "plug" && takes(2)) return plug_interface(arguments, file_after(2), world, screen);
+  if (verb == "unplug" && takes(1)) return unplug_interface(arguments, file_after(1), world, screen);
   if (verb == "xml" && (words.size() == 1 || words.size() == 2))
-    return show_interface(words[0], words.size() == 2 ? words[1] : arguments.file, world, screen);
+    return show_interface(words[0], file_after(1), world, screen);
   if (verb == "host-id" && words.empty()) return show_host_id(world, screen);
   return std::nullopt;
 }
 
 ExitCode run_vif(const Arguments& arguments, World& world, Screen& screen) {
+  if (!arguments.nodes.empty() &&
+      (arguments.vdsm || (arguments.word != "plug" && arguments.word != "unplug"))) {
+    screen.error("--node is only for `plug INTERFACE PORT` and `unplug INTERFACE`", "see `kiln vif --help`");
+    return ExitCode::usage;
+  }
+  if (arguments.word == "netavark") return run_netavark_plugin(arguments, world, screen);
   const std::optional<Result<>> done = run_vif_verb(arguments, world, screen);
   if (!done) {
     screen.error("expected `plug INTERFACE PORT`, `unplug INTERFACE`, `xml SWITCH/PORT [FILE]` or `host-id`",
@@ -190,24 +246,29 @@ ExitCode run_vif(const Arguments& arguments, World& world, Screen& screen) {
 }  // namespace
 
 CommandSpec vif_command() {
-  return {.name = "vif",
-          .group = CommandGroup::set_up,
-          .summary = "connect the interface of a VM to a logical port",
-          .detail =
-              "`plug INTERFACE PORT` adds a device of this machine to br-int, as the logical port with that "
-              "name or id. `unplug INTERFACE` removes it. `host-id` prints this machine's value for "
-              "binding:host_id.\n\n"
-              "`xml SWITCH/PORT [FILE]` prints libvirt's interface element for a port of the configuration.",
-          .example = "kiln vif plug tap0 web-web1 --mac 02:00:00:00:00:11",
-          .options = {{"--mac", "MAC", "plug: the VM's MAC address", nullptr, take_vif_mac},
-                      {"--vm-id", "UUID", "plug: the VM's id", nullptr, take_vm_id},
-                      {"--vdsm", "", "run as a hook of vdsm, and take the arguments from its environment",
-                       &Arguments::vdsm}},
-          .words = "ARGUMENT",
-          .verbs = "plug|unplug|xml|host-id",
-          .why_no_sandbox =
-              "`xml` reads only the configuration, and no VM can connect to the dummy datapath of a sandbox",
-          .run = run_vif};
+  return {
+      .name = "vif",
+      .group = CommandGroup::set_up,
+      .summary = "connect the interface of a VM to a logical port",
+      .detail =
+          "`plug INTERFACE PORT` adds a device of this machine to br-int, as the logical port with that "
+          "name or id. `unplug INTERFACE` removes it. `host-id` prints this machine's value for "
+          "binding:host_id.\n\n"
+          "With --node, `plug` and `unplug` work on that node, which needs no kiln. The configuration is "
+          "kiln.toml, or a FILE after the other arguments.\n\n"
+          "`xml SWITCH/PORT [FILE]` prints libvirt's interface element for a port of the configuration. "
+          "`netavark` is the plug-in that podman calls on a node with `podman.networks`.",
+      .example = "kiln vif plug tap0 web-web1 --mac 02:00:00:00:00:11",
+      .options = {{"--node", "NODE", "plug, unplug: the node that has the interface", nullptr, take_vif_node},
+                  {"--mac", "MAC", "plug: the VM's MAC address", nullptr, take_vif_mac},
+                  {"--vm-id", "UUID", "plug: the VM's id", nullptr, take_vm_id},
+                  {"--vdsm", "", "run as a hook of vdsm, and take the arguments from its environment",
+                   &Arguments::vdsm}},
+      .words = "ARGUMENT",
+      .verbs = "plug|unplug|xml|host-id|netavark",
+      .why_no_sandbox =
+          "`xml` reads only the configuration, and no VM can connect to the dummy datapath of a sandbox",
+      .run = run_vif};
 }
 
 }  // namespace kiln::cli
