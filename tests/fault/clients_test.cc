@@ -91,6 +91,26 @@ TEST(Clients, ARenewalDoesNotPointIncusAtFutureMembers) {
   lab.desired.options.scope.renewals = true;
   lab.apply();
   EXPECT_THAT(lab.cluster.host("n4").content(kIncusDatabase), HasSubstr(lab.desired.nodes.at("n2").address));
+  expect_current(lab, "n2");
+  lab.desired.options = {};
+  EXPECT_THAT(run_again(lab), IsEmpty());
+  expect_current(lab, "n3");
+}
+
+TEST(Clients, TheOldCaStaysTrustedUntilAllHaveRestarted) {
+  Lab lab = deployed_with_incus();
+  lab.cluster.replace_authority(1);
+  lab.desired.options.new_authority = true;
+  lab.desired.clients.at("vms").restart = {"misspelt"};
+  const auto trusted = [&] {
+    return resources::certificates_in(lab.cluster.host("n2").content(resources::kTrustPath)).size();
+  };
+  for (int round = 0; round < 3; ++round) lab.apply();
+  EXPECT_EQ(trusted(), 2U);
+  lab.desired.clients.at("vms").restart.clear();
+  for (int round = 0; round < 2; ++round) lab.apply();
+  EXPECT_EQ(trusted(), 1U);
+  expect_current(lab, "n2");
 }
 
 TEST(Clients, RestartAfterTheServersHaveCertificatesOfTheNewCa) {

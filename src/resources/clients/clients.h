@@ -39,6 +39,9 @@ FileLook loaded_look(const std::string& client);
 std::map<std::string, std::string> loaded_by_client(const Facts& facts, const HostName& node,
                                                     const std::string& client);
 
+/// A client on the node has a new certificate, and still runs with an earlier one.
+bool has_outdated_client(const Desired& desired, const Facts& facts, const HostName& node);
+
 /// What a database member waits for before it leaves: the running clients of `node` must know its successors.
 std::vector<Need> needs_of_client_services(const Context& context, const HostName& node,
                                            const std::string& reason);

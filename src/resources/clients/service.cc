@@ -47,7 +47,7 @@ struct LoadedFile {
   const Resource* writer;
 };
 
-enum class Freshness { loaded, renewed, changed };
+enum class Freshness { loaded, renewed, changed };  ///< from best to worst
 
 class ClientService : public Resource {
  public:
@@ -66,7 +66,16 @@ class ClientService : public Resource {
                   {"units", join(units_, ",")},
                   {"northbound", context.endpoints(Database::northbound)},
                   {"southbound",
-                   is_incus_ ? chassis_remotes(context, node).text : unrestricted_endpoints(context)}} {}
+                   is_incus_ ? chassis_remotes(context, node).text : unrestricted_endpoints(context)}},
+        sets_option_(is_incus_) {
+    // A run that may only renew restarts the client with the addresses that it has.
+    const Scope& scope = context.options.scope;
+    if (!scope.renewals && scope.unattended.empty()) return;
+    std::map<std::string, std::string> loaded = loaded_by_client(context.facts, host(), client_);
+    if (loaded.empty() || !is_renewed(loaded, context.facts)) return;
+    for (const char* key : {"northbound", "southbound"}) settings_[key] = loaded[key];
+    sets_option_ = false;
+  }
 
   std::vector<Probe> probes() const override {
     std::vector<Probe> probes{{host(), loaded_look(client_)}};
@@ -81,7 +90,7 @@ class ClientService : public Resource {
     State state(settings_.begin(), settings_.end());
     for (const LoadedFile& file : files_) state[file.key] = std::string("loaded");
     state[kRenewal] = std::string("not due");
-    if (is_incus_) state[kIncusNorthbound] = settings_.at("northbound");
+    if (sets_option_) state[kIncusNorthbound] = settings_.at("northbound");
     return state;
   }
 
@@ -92,16 +101,12 @@ class ClientService : public Resource {
     if (loaded.empty()) return Absent{};
     State state = wanted().value_or(State{});
     for (const auto& [key, value] : settings_) state[key] = loaded[key];
-    if (is_incus_)
+    if (sets_option_)
       state[kIncusNorthbound] = incus_on(facts, host()).northbound.value_or(loaded["northbound"]);
-    // Unattended runs may renew, so a restart is a renewal only if it does nothing else.
-    bool only_renews = !rotates_ && state == wanted();
-    for (const LoadedFile& file : files_) {
-      const Freshness freshness = freshness_of(file, loaded[file.key], facts);
-      if (freshness != Freshness::loaded) state[file.key] = std::string("outdated");
-      if (freshness == Freshness::changed) only_renews = false;
-    }
-    if (only_renews && state != wanted()) state[kRenewal] = std::string("due");
+    for (const LoadedFile& file : files_)
+      if (freshness_of(file, loaded[file.key], facts) != Freshness::loaded)
+        state[file.key] = std::string("outdated");
+    if (is_renewed(loaded, facts)) state[kRenewal] = std::string("due");
     return state;
   }
 
@@ -130,6 +135,14 @@ class ClientService : public Resource {
   }
 
  private:
+  /// A file has been renewed, and none has changed for another reason.
+  bool is_renewed(std::map<std::string, std::string> loaded, const Facts& facts) const {
+    Freshness worst = Freshness::loaded;
+    for (const LoadedFile& file : files_)
+      worst = std::max(worst, freshness_of(file, loaded[file.key], facts));
+    return !rotates_ && worst == Freshness::renewed;
+  }
+
   /// A file that this plan will replace counts as replaced.
   Freshness freshness_of(const LoadedFile& file, const std::string& digest, const Facts& facts) const {
     if (file.writer != nullptr) {
@@ -153,6 +166,7 @@ class ClientService : public Resource {
   std::vector<LoadedFile> files_;
   std::vector<Need> needs_;
   std::map<std::string, std::string> settings_;
+  bool sets_option_;
 };
 
 class UnwantedClientService : public Resource {
@@ -205,7 +219,7 @@ std::vector<Need> needs_on_node(const ClientSpec& client, const std::vector<cons
   std::vector<Need> needs{
       {certificate_id(node, kClientPrefix + client.name), loads},
       {trust_id(node), loads},
-      {client_id(node), "the client may read the addresses from " + std::string(kEndpointsPath), true}};
+      {client_id(node), "the client may read the addresses from " + std::string(kEndpointsPath)}};
   if (!earlier.empty())
     needs.push_back({client_service_id(earlier, client.name), "the nodes of a client restart in turn", true});
   if (!client.is_incus()) return needs;
@@ -240,6 +254,15 @@ std::map<std::string, std::string> loaded_by_client(const Facts& facts, const Ho
       loaded[line.substr(0, space)] = line.substr(space + 1);
   if (loaded["format"] != kLoadedFormat) loaded.clear();
   return loaded;
+}
+
+bool has_outdated_client(const Desired& desired, const Facts& facts, const HostName& node) {
+  return std::ranges::any_of(desired.clients, [&](const auto& named) {
+    const auto* file = facts.seen<FileSeen>(node, FileLook{certificate_path(kClientPrefix + named.first)});
+    std::map<std::string, std::string> loaded = loaded_by_client(facts, node, named.first);
+    return file != nullptr && !loaded.empty() && !units_of_client(named.second).empty() &&
+           loaded["certificate"] != pki::sha256(file->content);
+  });
 }
 
 std::vector<Need> needs_of_client_services(const Context& context, const HostName& node,

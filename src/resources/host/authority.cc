@@ -6,7 +6,9 @@
 
 #include "base/text.h"
 #include "model/certified.h"
+#include "model/clients.h"
 #include "pki/chain.h"
+#include "resources/clients/clients.h"
 #include "resources/context.h"
 #include "resources/host/holders.h"
 #include "resources/host/tls_checks.h"
@@ -116,7 +118,8 @@ class Besides {
         const auto [of, first] = used_.emplace(certificate.fingerprint, silent);
         if (first && !silent)
           of->second = std::ranges::any_of(desired.nodes, [&](const auto& other) {
-            return has_leaf_of(certificate, other.first, desired, facts);
+            return has_leaf_of(certificate, other.first, desired, facts) ||
+                   has_outdated_client(desired, facts, other.first);
           });
       }
       of_.emplace_back(node->name, std::move(more));
@@ -296,6 +299,8 @@ std::vector<Probe> probes_of_trust(const Desired& desired) {
     probes.insert(probes.end(), {{name, FileLook{kTrustPath}}, {name, WrongKeysLook{}}});
     for (const std::string& daemon : certified_on(desired, name))
       probes.insert(probes.end(), {{name, FileLook{certificate_path(daemon)}}, {name, origin_look(daemon)}});
+    for (const auto& [client, spec] : desired.clients)
+      if (runs_on(spec, node)) probes.push_back({name, loaded_look(client)});
   }
   return probes;
 }
