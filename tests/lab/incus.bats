@@ -186,7 +186,7 @@ started() { on "$1" systemctl show -p InvocationID --value incus.service; }
   run -0 kiln ca rotate "$file" -y
   restart_databases n1 n2 n3
   run ! kiln doctor "$file"
-  shows "n4*TLS handshakes of client incus*keep failing"
+  shows "n4*TLS handshakes*client incus*keep failing"
   cp managed.toml "$file"
   run -0 apply
   run kiln doctor "$file"
@@ -202,6 +202,25 @@ started() { on "$1" systemctl show -p InvocationID --value incus.service; }
   [ "$(incus config get network.ovn.northbound_connection)" = "ssl:$(address n4):6641,ssl:$(address n5):6641,ssl:$(address n6):6641" ]
   creates_networks
   ping_ends n1
+  assert_converged
+}
+
+@test "a unit that ends after its restart stops the run before the next node" {
+  local node
+  for node in n2 n3; do
+    on "$node" sh -c 'printf "[Service]\nExecStart=sh -c \"test ! -e /run/broken && sleep 9999\"\n" > /etc/systemd/system/cms.service'
+    on "$node" systemctl start cms
+  done
+  printf '[clients.cms]\nnodes = ["n2", "n3"]\nrestart = "cms"\n' >> "$file"
+  before=$(on n3 systemctl show -p InvocationID cms)
+  on n2 touch /run/broken
+  run ! apply
+  shows "cms.service ended soon after its restart"
+  [ "$(on n3 systemctl show -p InvocationID cms)" = "$before" ]
+  on n2 rm /run/broken
+  run -0 apply
+  on n2 systemctl is-active cms
+  [ "$(on n3 systemctl show -p InvocationID cms)" != "$before" ]
   assert_converged
 }
 

@@ -39,7 +39,7 @@ bool is_service_unit_name(const std::string& name) {
   };
   return !name.empty() && name.size() <= kLongest && std::isalnum(static_cast<unsigned char>(name[0])) != 0 &&
          std::ranges::all_of(name, is_allowed) && !name.contains("@.") && !name.ends_with('@') &&
-         (!name.contains('.') || name.ends_with(".service") || name.ends_with(".target"));
+         (!name.contains('.') || name.ends_with(".service"));
 }
 
 void check_client_units(const ClientSpec& client, Diags& diags) {
@@ -47,7 +47,7 @@ void check_client_units(const ClientSpec& client, Diags& diags) {
     if (!is_service_unit_name(unit))
       diags
           .error("bad-value", client.places.at("restart"),
-                 in_backticks(unit) + " is not the name of a systemd service or target")
+                 in_backticks(unit) + " is not the name of a systemd service")
           .help = R"(write a name such as "neutron-server.service")";
     else if (std::ranges::any_of(
                  std::initializer_list<const char*>{"ovn-", "ovs-", "ovsdb-", "openvswitch", "kiln-"},

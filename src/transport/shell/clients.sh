@@ -62,7 +62,16 @@ restart_client() {
   shift 2
   for unit; do
     # One that has failed may have failed for lack of these files.
-    [ "$(systemctl show -p ActiveState --value -- "$unit")" = inactive ] || start_unit restart "$unit"
+    case $(systemctl show -p ActiveState --value -- "$unit") in inactive | deactivating) continue ;; esac
+    start_unit restart "$unit"
+    # systemctl does not wait for a simple service, which may end at once.
+    started=$(systemctl show -p ActiveState,InvocationID -- "$unit")
+    sleep 3
+    now=$(systemctl show -p ActiveState,InvocationID -- "$unit")
+    case $now in *ActiveState=active*) [ "$now" != "$started" ] || continue ;; esac
+    echo "$unit ended soon after its restart" >&2
+    journalctl --no-pager -q -n 5 -o cat -u "$unit" >&2 || true
+    exit 1
   done
   write_file "$record" 644 "$loaded"
 }
