@@ -35,9 +35,9 @@ void report_handshakes(const Patient& patient, const std::string& address, const
     if (node != nullptr && runs_on(client, *node)) clients.push_back(name);
   const std::string servers = join({failed.servers.begin(), failed.servers.end()}, ", ");
   if (!failed.continues) {
-    found.notes.push_back(
-        fmt::format("TLS handshakes from {} failed on {} in the last 5 minutes, but no longer do: {}",
-                    node != nullptr ? node->name : address, servers, failed.reason));
+    found.notes.push_back(fmt::format(
+        "TLS handshakes from {} failed on {} in the last 5 minutes, but not again within 10 s: {}",
+        node != nullptr ? node->name : address, servers, failed.reason));
   } else if (node == nullptr || clients.empty()) {
     found.warn(
         node != nullptr ? node->name : address,
@@ -46,7 +46,8 @@ void report_handshakes(const Patient& patient, const std::string& address, const
         "and restart it; kiln does both for the programs in [clients]");
   } else {
     found.fail(node->name,
-               fmt::format("the TLS handshakes of client {} with the databases on {} keep failing: {}",
+               fmt::format("the TLS handshakes of a program there, probably client {}, with the databases on "
+                           "{} keep failing: {}",
                            join(clients, " or "), servers, failed.reason),
                "run `kiln apply`, and restart the client, which may have kept an old certificate or CA; with "
                "`restart` or `type` in [clients], kiln restarts it after every change");
@@ -68,6 +69,7 @@ std::vector<Examination> try_client_handshakes(const TrialInput& input) {
   for (const Probe& probe : probes)
     for (const std::string& line : answer_lines(facts, probe, found).value_or(std::vector<std::string>{})) {
       const std::vector<std::string> fields = split(line, '\t');
+      if (fields.size() == 1 && !line.empty()) found.notes.push_back(probe.host + ": " + line);
       if (fields.size() != 3) continue;
       FailedHandshakes& failed = by_address[fields[0]];
       failed.servers.insert(probe.host);

@@ -249,6 +249,7 @@ full_conntrack() {
 # database here failed over a certificate in the last 5 minutes. If there is one, it watches the logs for up to 10 s,
 # which is longer than a client waits between attempts.
 try_failed_handshakes() {
+  [ -r /var/log/ovn/ovsdb-server-nb.log ] || echo 'the handshakes of clients are not checked: the northbound server has no log file'
   failed=$(handshake_failures "$1" "$(date -u -d '5 minutes ago' +%FT%T)" all) || return
   [ -n "$failed" ] || return 0
   began=$(date -u +%FT%T.%3N)
