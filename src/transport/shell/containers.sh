@@ -58,7 +58,12 @@ check_port_is_free() {
     refuse "port $port is in use on this node, by ${holder:+container $holder with }interface $other: stop that guest, or use another port"
   done
   system_id=$(vsctl get Open_vSwitch . external_ids:system-id)
-  own_chassis=$(query_southbound --columns=_uuid find Chassis "name=$system_id")
+  # After a boot, podman may start containers before ovn-controller has registered.
+  deadline=$(($(date +%s) + 30))
+  while
+    own_chassis=$(query_southbound --columns=_uuid find Chassis "name=$system_id") || exit
+    [ -z "$own_chassis" ] && [ "$(date +%s)" -lt "$deadline" ]
+  do sleep 1; done
   [ -n "$own_chassis" ] || refuse "this node is not a chassis of the southbound database: run \`kiln status\`"
   read_binding
   [ -n "$binding" ] || refuse "port $port is not in the southbound database: run \`kiln apply\`"
