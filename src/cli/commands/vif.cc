@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <iterator>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -65,11 +66,12 @@ Result<std::string> run_vif_script_here(const std::string& script) {
   return vif_script_output(transport::run_process({"/bin/sh", "-s"}, script, kVifScriptTimeout));
 }
 
-/// Runs the script on the node of --node, which `file` defines, or else on this machine.
-Result<> run_vif_script(const std::string& script, const std::string& file, const Arguments& arguments,
-                        World& world, Screen& screen) {
+/// Runs the script on the node of --node, which `file` defines, or else on this machine. `script` gets the
+/// configuration, or null on this machine.
+Result<> run_vif_script(const std::function<std::string(const Desired*)>& script, const std::string& file,
+                        const Arguments& arguments, World& world, Screen& screen) {
   if (arguments.nodes.empty()) {
-    KILN_TRY(run_vif_script_here(script));
+    KILN_TRY(run_vif_script_here(script(nullptr)));
     return {};
   }
   Arguments of_file = arguments;
@@ -79,7 +81,7 @@ Result<> run_vif_script(const std::string& script, const std::string& file, cons
   const std::string& node = arguments.nodes.front();
   Session session(wanted->desired, world, of_file, screen);
   const Result<std::string> ran =
-      vif_script_output(session.seams().transport.run(node, script, kVifScriptTimeout));
+      vif_script_output(session.seams().transport.run(node, script(&wanted->desired), kVifScriptTimeout));
   if (!ran) return fail(ran.error(), node);
   return {};
 }
@@ -96,14 +98,20 @@ Result<> plug_interface(const Arguments& arguments, const std::string& file, Wor
   KILN_TRY(check_link_name(link));
   if (!config::is_normal(Format::northbound_name, port))
     return fail(ErrorCode::precondition, config::in_backticks(port) + " is not the name of a logical port");
-  const std::vector<std::string> settings =
-      interface_settings(port, {{"attached-mac", arguments.vif.mac}, {"vm-id", arguments.vif.vm_id}});
-  return run_vif_script(transport::plug_script(link, settings), file, arguments, world, screen);
+  const auto script = [&](const Desired* desired) {
+    const RowSpec* row = desired == nullptr ? nullptr : desired->find(catalog::logical_switch_port(), port);
+    return transport::plug_script(
+        link, interface_settings(row == nullptr ? port : row->row_name(),
+                                 {{"attached-mac", arguments.vif.mac}, {"vm-id", arguments.vif.vm_id}}));
+  };
+  return run_vif_script(script, file, arguments, world, screen);
 }
 
 Result<> unplug_interface(const Arguments& arguments, const std::string& file, World& world, Screen& screen) {
   KILN_TRY(check_link_name(arguments.words[0]));
-  return run_vif_script(transport::unplug_script(arguments.words[0]), file, arguments, world, screen);
+  return run_vif_script(
+      [&](const Desired* /*desired*/) { return transport::unplug_script(arguments.words[0]); }, file,
+      arguments, world, screen);
 }
 
 /// netavark reads an error from stdout. Rootless podman runs it as root of a user namespace.
