@@ -14,6 +14,7 @@
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
+#include "resources/podman/podman.h"
 #include "resources/rows/exclusive.h"
 #include "rows/map_keys.h"
 
@@ -22,6 +23,15 @@ namespace kiln::health {
 using namespace resources;
 
 namespace {
+
+/// The netavark plug-in adds such a port, with an interface of the same name.
+bool is_container_port(const Facts& facts, const HostName& host, const std::string& name) {
+  const auto* interfaces = facts.seen<RowsSeen>(host, interfaces_look());
+  if (interfaces == nullptr) return false;
+  const auto found = interfaces->names().find(name);
+  return found != interfaces->names().end() &&
+         column(interfaces->rows().at(found->second), "external_ids").at(kContainerKey).has_value();
+}
 
 const RowsLook& acls_look() {
   return look_of(catalog::acl());
@@ -221,7 +231,8 @@ class Neighbours {
         add("bridge", name + " on " + node.name, false);
       if (!ours || !ports) continue;
       for (const std::string& port : foreign_ports(*ports, bridges->rows().at(uuid), cluster_))
-        add("bridge port", port + " on " + name + " (" + node.name + ')', true);
+        if (!is_container_port(context_.facts, node.name, port))
+          add("bridge port", port + " on " + name + " (" + node.name + ')', true);
     }
   }
 

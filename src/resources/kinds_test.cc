@@ -194,6 +194,7 @@ TEST(Kinds, each_makes_resources_of_its_name_and_says_what_they_are) {
   bench.desired.nodes.at("n2").bgp.vrf = 10;
   bench.desired.firewall.manage = "nftables";
   bench.desired.provider.nodes = {"centrals"};
+  bench.desired.nodes.at("n2").podman.networks = {"ls1"};
   bench.placement.services["n2"].insert("relay");
   bench.desired.packages.ovs = "3.5";
   bench.desired.packages.brought = {{"ovn-common_25.03.0-1_amd64.deb", "/debs/a", std::string(64, 'a')}};

@@ -14,6 +14,9 @@ name = "lab"
 [central]
 rbac = true
 
+[firewall]
+manage = "nftables"
+
 [ca]
 dir = "pki"
 passphrase = { env = "KILN_CA_PASSPHRASE" }
@@ -25,7 +28,7 @@ subnet = ["10.0.1.0/24", "fd00:1::/64"]
 router = "edge"
 mtu = 1380
 dns-domain = "web.test"
-dhcp-options = { classless_static_route = ["10.9.0.0/16, 10.0.1.9", "0.0.0.0/0, 10.0.1.1"] }
+dhcp-options = { classless_static_route = ["10.9.0.0/16, 10.0.1.21", "0.0.0.0/0, 10.0.1.1"] }
 ports.web1 = { ip = ["10.0.1.11", "fd00:1::11"], mac = "02:00:00:00:01:11", security-groups = ["web"] }
 ports.web2 = { ip = ["10.0.1.12", "fd00:1::12"] }
 ports.near = { ip = ["10.0.1.21", "fd00:1::21"] }
@@ -80,7 +83,9 @@ teardown_file() { lab_teardown; }
 setup() { the_file; }
 teardown() {
   lab_collect_if_failed
-  for node in n1 n2; do on "$node" podman rm --all --force --time 0 > /dev/null || true; done
+  on n2 systemctl kill --signal CONT ovn-controller 2> /dev/null || true
+  # podman fails once to remove a container whose conmon was killed.
+  for node in n1 n2; do eventually 60 on "$node" podman rm --all --force --time 0; done
 }
 
 # container NODE 'OPTION...' COMMAND...
@@ -114,7 +119,7 @@ answers() { inside "$1" "$2" ping -n -q -c 1 -W 5 "$3"; }
   run -0 inside n2 web1 ip address show eth0
   shows 'mtu 1380*02:00:00:00:01:11*10.0.1.11/24*fd00:1::11/64 scope global nodad'
   run -0 inside n2 web1 ip route
-  shows 'default via 10.0.1.1 *10.9.0.0/16 via 10.0.1.9'
+  shows 'default via 10.0.1.1 *10.9.0.0/16 via 10.0.1.21'
   run -0 inside n2 web1 ip -6 route show default
   shows 'default via fd00:1::1 '
   run -0 inside n2 web1 getent ahostsv4 near
@@ -122,6 +127,8 @@ answers() { inside "$1" "$2" ping -n -q -c 1 -W 5 "$3"; }
   run -0 on n2 podman inspect --format '{{.NetworkSettings.Networks.web.IPAddress}} {{.NetworkSettings.Networks.web.Gateway}}' web1
   [ "$output" = '10.0.1.11 10.0.1.1' ]
   assert_converged
+  run -0 kiln plan
+  [[ $output != *unmanaged* ]]
   run -0 kiln status
   run -0 kiln doctor
   run -0 kiln ports --port web/web1
@@ -210,8 +217,7 @@ answers() { inside "$1" "$2" ping -n -q -c 1 -W 5 "$3"; }
 }
 
 @test "no port stays if the plug-in is killed while it waits for ovn-controller" {
-  controller=$(on n2 cat /run/ovn/ovn-controller.pid)
-  on n2 kill -STOP "$controller"
+  on n2 systemctl kill --signal STOP ovn-controller
   start n2 '--rm --network web --name web1' &
   starting=$!
   has_port() { [ -n "$(container_ports n2)" ]; }
@@ -220,7 +226,7 @@ answers() { inside "$1" "$2" ping -n -q -c 1 -W 5 "$3"; }
   on n2 kill -9 "$(on n2 pgrep -P "$plugin")" "$plugin"
   code=0
   wait "$starting" || code=$?
-  on n2 kill -CONT "$controller"
+  on n2 systemctl kill --signal CONT ovn-controller
   [ "$code" != 0 ]
   eventually 120 nothing_left n2
 }

@@ -24,7 +24,9 @@ bool may_write(const std::string& path) {
          path.ends_with(".service.d/50-kiln.conf") || path.ends_with(".service.d/40-kiln-condition.conf") ||
          path == "/usr/local/bin/ovn-nbctl" || path == "/usr/local/bin/ovn-sbctl" ||
          path == "/usr/local/bin/ovn-trace" || path.starts_with("/var/cache/kiln/packages/") ||
-         path == "/etc/apt/sources.list.d/kiln.list" || path == "/run/kiln-firewall";
+         path == "/etc/apt/sources.list.d/kiln.list" || path == "/run/kiln-firewall" ||
+         path == "/usr/local/libexec/netavark/kiln" || path.starts_with("/usr/local/lib/kiln-podman/") ||
+         path.starts_with("/etc/containers/networks/");
 }
 
 /// The ovn-remote that the transaction sets, or "".
@@ -93,7 +95,8 @@ void Oracle::check_file(const HostName& host, const std::string& path) {
   // The unit that deletes the links of BGP exists only within one step, and has no mark.
   if (found != files.end() && found->second.content.ends_with("/etc/kiln/bgp-links links_down\n")) return;
   const bool data = path == kAppliedPath || path.ends_with(".pem") || path == resources::kSystemIdPath ||
-                    path.starts_with("/var/cache/kiln/") || path == "/etc/kiln/provider/networks.json";
+                    path.starts_with("/var/cache/kiln/") || path == "/etc/kiln/provider/networks.json" ||
+                    path.starts_with("/etc/kiln/podman/") || path.starts_with("/usr/local/lib/kiln-podman/");
   if (found != files.end() && !data && found->second.content.find(resources::kFileMark) == std::string::npos)
     report("a file of somebody else is overwritten or removed: " + host + ": " + path);
 }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cstddef>
 #include <set>
 #include <string>
 #include <string_view>
@@ -51,7 +52,7 @@ void check_podman(const Desired& desired, Diags& diags) {
   std::set<std::pair<Span, std::string>> checked;  // [defaults.node] gives many nodes the same list
   for (const NodeSpec* node : desired.nodes_in_file_order()) {
     if (node->podman.networks.empty()) continue;
-    const Span& place = node->places.at("podman.networks");
+    const Span& place = node->podman.places.at("networks");
     for (const std::string& name : node->podman.networks)
       if (checked.emplace(place, name).second) check_podman_network(name, place, diags);
     if (node->auto_services || node->has("chassis")) continue;

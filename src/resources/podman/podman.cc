@@ -127,7 +127,7 @@ PortsFiles make_ports_files(const Desired& desired) {
 class PodmanResource : public Resource {
  public:
   PodmanResource(const Context& context, const NodeSpec& node)
-      : Resource(podman_id(node.name), node.name, node.places.at("podman.networks")),
+      : Resource(podman_id(node.name), node.name, node.podman.places.at("networks")),
         networks_(node.podman.networks),
         ports_(context.cached<PortsFiles>([&] { return make_ports_files(context.desired); })) {
     const std::string header = file_header(context.desired.cluster.name, id().text());
@@ -205,11 +205,12 @@ class PodmanResource : public Resource {
       if (change.touches(file->first))
         install.actions.emplace_back(
             WriteFile{file->first, file->second, file->first == kPluginPath ? 0755U : 0644U});
-    Step run = make_step(change, "run", "start the removal of the ports of stopped containers");
+    Step run = make_step(change, "run", "start the unit that cleans up after containers");
     if (change.touches(unit_path(kSweepUnit)) || change.touches(kSweepUnit) ||
         change.touches(at_boot(kSweepUnit)) || change.touches(kPluginProgramAttribute))
-      run.actions = {DaemonReload{}, UnitAction{kSweepUnit, UnitVerb::enable},
-                     UnitAction{kSweepUnit, UnitVerb::restart}};
+      run.actions = {
+          DaemonReload{}, UnitAction{kSweepUnit, UnitVerb::enable},
+          UnitAction{kSweepUnit, change.verb == Verb::create ? UnitVerb::start : UnitVerb::restart}};
     std::vector<Step> steps;
     add_step(steps, std::move(install));
     add_step(steps, std::move(run));
