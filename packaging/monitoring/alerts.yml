@@ -1,7 +1,8 @@
 # Prometheus alert rules for the metrics of kiln doctor. docs/reference/metrics.md describes them.
 #
-# kiln-doctor@.timer runs every two minutes, so `for: 3m` ignores a problem that only one run sees. If you lengthen the
-# interval, lengthen each `for` and the limit of KilnMetricsStale.
+# A result stays until the next run ends: for the two minutes that kiln-doctor@.timer waits, plus the duration of that run.
+# So `for: 3m` ignores a problem that only one run sees only while runs take less than about 50 seconds. If they take longer
+# (kiln_doctor_duration_seconds), or if you lengthen the interval, lengthen each `for` and the limit of KilnMetricsStale.
 groups:
   - name: kiln-metrics
     rules:
@@ -166,6 +167,21 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.cluster }}: gateways without an active chassis: {{ $value }}. kiln status lists them."
+
+      # A dead host cannot release its ports, so its gateways and backends become unknown, not unbound or down.
+      - alert: KilnGatewayUnknown
+        expr: kiln_doctor_gateways{state="unknown"} > 0
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cluster }}: gateways whose chassis may be dead or whose binding is unreadable: {{ $value }}. kiln status lists them."
+
+      - alert: KilnVipUnknown
+        expr: kiln_doctor_vips{state="unknown"} > 0
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }}: VIPs without a backend that is known to be live: {{ $value }}. kiln status lists them."
 
       - alert: KilnVipDown
         expr: kiln_doctor_vips{state="down"} > 0

@@ -414,6 +414,44 @@ tests:
             exp_annotations:
               summary: "edge: gateways without an active chassis: 2. kiln status lists them."
 
+  - name: the host of a gateway and of all backends dies
+    interval: 1m
+    input_series:
+      - series: 'kiln_doctor_gateways{cluster="edge",config="/e",state="unknown"}'
+        values: 0+0x5 1+0x5
+      - series: 'kiln_doctor_vips{cluster="edge",config="/e",state="unknown"}'
+        values: 0+0x5 2+0x5
+    alert_rule_test:
+      - { alertname: KilnGatewayUnknown, eval_time: 8m, exp_alerts: [] }
+      - alertname: KilnGatewayUnknown
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: edge, config: /e, state: unknown }
+            exp_annotations:
+              summary: "edge: gateways whose chassis may be dead or whose binding is unreadable: 1. kiln status lists them."
+      - { alertname: KilnVipUnknown, eval_time: 8m, exp_alerts: [] }
+      - alertname: KilnVipUnknown
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: edge, config: /e, state: unknown }
+            exp_annotations:
+              summary: "edge: VIPs without a backend that is known to be live: 2. kiln status lists them."
+
+  - name: one bad result is ignored if the next run takes 50 seconds, but not if it takes 70
+    interval: 5s
+    input_series:
+      - series: 'kiln_doctor_completed{config="/fast"}'
+        values: 0+0x34 1+0x12
+      - series: 'kiln_doctor_completed{config="/slow"}'
+        values: 0+0x38 1+0x8
+    alert_rule_test:
+      - alertname: KilnDoctorIncomplete
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { severity: critical, config: /slow }
+            exp_annotations:
+              summary: "kiln doctor cannot check /slow. The journal of its service has the error."
+
   - name: load balancers
     interval: 1m
     input_series:
