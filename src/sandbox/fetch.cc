@@ -81,17 +81,19 @@ bool is_in_default_archive(const std::string& release) {
 /// Returns the OVN that the machine already has, or an error that names the packages to install.
 Result<Installation> find_without_apt(const std::string& release, const Environment& environment) {
   if (Result<Installation> present = find_installation(release, environment)) return present;
+  // The packages have the year and the month in their names. Without a release, one serves as an example.
+  const std::string series = release.contains('.') ? release.substr(0, release.find('.', 3)) : "24.03";
   return fail(
       ErrorCode::not_found,
-      fmt::format("cannot download OVN{}, because this machine has no apt. Install it as root:\n"
+      fmt::format("cannot download OVN{0}, because this machine has no apt. Install it as root:\n"
                   "  Fedora: dnf install ovn ovn-central ovn-host openvswitch\n"
-                  "  Enterprise Linux (the numbers are the releases):\n"
+                  "  Enterprise Linux (the numbers are the releases, and the repository has only some):\n"
                   "    dnf install centos-release-nfv-openvswitch\n"
-                  "    dnf install ovn24.03 ovn24.03-central ovn24.03-host openvswitch3.3\n"
+                  "    dnf install ovn{1} ovn{1}-central ovn{1}-host openvswitch3.3\n"
                   "  other systems: the packages with ovn-northd, ovn-controller and ovs-vswitchd\n"
                   "The sandbox needs none of their services. Without root, use the container image in "
                   "docs/guides/ci.md",
-                  release.empty() ? "" : ' ' + release));
+                  release.empty() ? "" : ' ' + release, series));
 }
 
 /// Tries one source after the other, until one of them provides the release.

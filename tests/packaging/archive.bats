@@ -152,7 +152,7 @@ with_store() {
     exec "$@"' "$@"
 }
 
-@test "HTTPS uses the system's CA store, in Debian's place and in that of Enterprise Linux" {
+@test "HTTPS uses the system's CA store, in Debian's place or where CURL_CA_BUNDLE points" {
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=engine \
     -addext subjectAltName=IP:127.0.0.1 -keyout server.key -out server.pem
   "$root/tests/sandbox/provider/engine_stub.py" 127.0.0.1 > stub.log 2>&1 3>&- &
@@ -182,5 +182,5 @@ with_store() {
   run -1 inside 'kiln sandbox fetch'
   shows "no apt*Fedora: dnf install ovn ovn-central ovn-host openvswitch*Enterprise Linux*dnf install ovn24.03 ovn24.03-central"
   run -1 inside 'kiln sandbox fetch --ovn 25.03'
-  shows "cannot download OVN 25.03, because this machine has no apt"
+  shows "cannot download OVN 25.03, because this machine has no apt*dnf install ovn25.03 ovn25.03-central ovn25.03-host"
 }
