@@ -86,6 +86,9 @@ for check in json.load(open("doctor.json"))["checks"]: print(check["check"], che
   run ! grep check_verdict doctor.prom
   grep -q check_verdict opened
   run -73 kiln doctor --metrics-file doctor.prom/below
+  run -73 kiln doctor --metrics-file new/deep/doctor.prom
+  shows "cannot write new/deep/doctor.prom: No such file or directory"
+  [ ! -e new ]
 }
 
 @test "a gateway is active, unbound or unknown" {

@@ -1,6 +1,8 @@
 #include "survey/doctor.h"
 
+#include <filesystem>
 #include <nlohmann/json.hpp>
+#include <system_error>
 
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
@@ -75,6 +77,14 @@ ExitCode run_doctor(const Arguments& arguments, World& world, Screen& screen) {
     if (arguments.format == "prometheus") screen.result(metrics);
   }
   if (arguments.metrics_file.empty()) return code;
+  // A new directory would hide a wrong path, because no exporter reads it.
+  const std::filesystem::path directory = std::filesystem::path(arguments.metrics_file).parent_path();
+  if (std::error_code error; !directory.empty() && !std::filesystem::is_directory(directory, error)) {
+    screen.error(
+        "cannot write " + arguments.metrics_file + ": " + (error ? error.message() : "Not a directory"),
+        "the metrics were not saved; name a file in an existing directory");
+    return ExitCode::not_written;
+  }
   const Result<> written = world.files.write(arguments.metrics_file, metrics, 0644);
   if (written) return code;
   screen.error(written.error().text(), "the metrics were not saved");
