@@ -76,6 +76,19 @@ std::string rule_list(const std::vector<drops::SuggestedRule>& rules, bool is_in
   return text + "]\n";
 }
 
+/// The end of a sentence for each rate limit that the rules have.
+std::vector<std::string> log_limits(const drops::Summary& summary, bool only_audit) {
+  std::map<std::string, std::vector<std::string>> by_limit;
+  for (const drops::RuleDrops& row : summary.rules)
+    if (!row.rule.log_limit.empty() && (!only_audit || row.rule.is_audit()))
+      by_limit[row.rule.log_limit].push_back(row.rule.label);
+  std::vector<std::string> texts;
+  texts.reserve(by_limit.size());
+  for (const auto& [limit, rules] : by_limit)
+    texts.push_back(fmt::format("each node logs at most {} for {}.", limit, names_in_short(rules)));
+  return texts;
+}
+
 class Page {
  public:
   Page(const drops::Summary& summary, const Style& style, bool full)
@@ -150,14 +163,9 @@ class Page {
   }
 
   std::string limits() const {
-    std::map<std::string, std::vector<std::string>> by_limit;
-    for (const drops::RuleDrops& row : summary_.rules)
-      if (!row.rule.log_limit.empty()) by_limit[row.rule.log_limit].push_back(row.rule.label);
     std::string text;
-    for (const auto& [limit, rules] : by_limit)
-      text += one_line(fmt::format("Counts are lower bounds: each node logs at most {} for {}.", limit,
-                                   names_in_short(rules))) +
-              '\n';
+    for (const std::string& limit : log_limits(summary_, false))
+      text += one_line("Counts are lower bounds: " + limit) + '\n';
     return text;
   }
 
@@ -218,6 +226,11 @@ std::string drops_toml(const survey::drops::Summary& summary) {
                                    "A name admits IPv4 and IPv6, and a group also its future ports. A rule "
                                    "admits each of its") +
                                comment("peers and services at every port of the group.");
+  if (!summary.suggestions.empty()) {
+    for (const std::string& limit : drop_text::log_limits(summary, true))
+      text += comment("Busy traffic can hide rare connections: " + limit);
+    text += comment("Stay in audit mode after you apply the rules, and repeat until no new rule appears.");
+  }
   if (summary.is_filtered) text += comment("The filter may hide traffic that also needs a rule.");
   for (const auto& [node, problems] : summary.problems)
     for (const std::string& problem : problems)
