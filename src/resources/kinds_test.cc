@@ -195,6 +195,9 @@ TEST(Kinds, each_makes_resources_of_its_name_and_says_what_they_are) {
   bench.desired.firewall.manage = "nftables";
   bench.desired.provider.nodes = {"centrals"};
   bench.desired.nodes.at("n2").podman.networks = {"ls1"};
+  ClientSpec& incus = bench.desired.clients["incus"];
+  incus.name = incus.type = "incus";
+  incus.node = "n2";
   bench.placement.services["n2"].insert("relay");
   bench.desired.packages.ovs = "3.5";
   bench.desired.packages.brought = {{"ovn-common_25.03.0-1_amd64.deb", "/debs/a", std::string(64, 'a')}};

@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 
 #include <algorithm>
+#include <chrono>
 #include <string>
 #include <vector>
 
@@ -49,6 +50,7 @@ void expect_current(Lab& lab, const std::string& central) {
 }
 
 void request_renewal(Lab& lab) {
+  lab.cluster.time().sleep(std::chrono::days(1));  // the fake CA issues one certificate a day
   const std::string pem = lab.cluster.host("n4").content(resources::certificate_path("client-vms"));
   lab.desired.options.reissued = {pki::read_certificate(pem).value().fingerprint};
 }
@@ -129,7 +131,7 @@ TEST(Clients, KnowTheNewMemberBeforeTheOldOneLeaves) {
   Lab lab(with_incus({"n3"}), before.cluster);
   const Plan plan = lab.plan().plan;
   EXPECT_LT(position_of(plan, "database/n3/nb"), position_of(plan, "client-service/n1/vms"));
-  EXPECT_LT(position_of(plan, "client-service/n4/vms"), position_of(plan, "database/n2/nb/leave"));
+  EXPECT_LT(position_of(plan, "client-service/n4/vms"), position_of(plan, "database/n2/nb:leave"));
   EXPECT_THAT(run_again(lab), IsEmpty());
   expect_current(lab, "n3");
 }
