@@ -38,6 +38,7 @@ struct LoggedPacket {
   /// The side of the port at which the ACL was applied, and the other side.
   const PacketEnd& local() const { return is_ingress ? destination : source; }
   const PacketEnd& peer() const { return is_ingress ? source : destination; }
+  bool is_unlisted() const { return protocol == "unlisted"; }
   /// "tcp/22", "icmp", "protocol/47", "arp" or "fragment".
   std::string service() const;
 };
@@ -68,10 +69,17 @@ struct LoggedFlow {
 struct NodeLog {
   std::string node;
   std::vector<LoggedFlow> flows = {};
-  std::vector<std::string> problems = {};  ///< why packets may be missing
+  std::vector<std::string> problems = {};      ///< why packets may be missing
+  std::vector<std::string> journal_gaps = {};  ///< problems only if the log file does not get the lines too
+  /// Set if a local file ends before the requested time: to the time of its last line, or to "".
+  std::optional<std::string> early_end = {};
 };
 
 /// Reads the output of transport/shell/look_acl_log.sh. A line that it cannot read becomes a problem.
 NodeLog parse_node_log(std::string node, std::string_view text);
+
+/// Adds the problems that follow from the state of the node's ovn-controller. `levels` is its answer to
+/// vlog/list, or nothing if it gave none.
+void add_daemon_problems(const std::optional<std::string>& levels, NodeLog& log);
 
 }  // namespace kiln::survey::drops

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -28,8 +29,10 @@ namespace {
 
 /// Linux chooses source ports from here on, and other systems from 49152.
 constexpr int kFirstEphemeralPort = 32768;
-/// More addresses of one IP version than this are replaced by the network that contains them.
+/// More addresses of one subnet than this are replaced by the network that contains them.
 constexpr std::size_t kMostAddresses = 16;
+/// A service with peers in more public subnets than this is taken to be open to the internet.
+constexpr std::size_t kMostPublicSubnets = 100;
 
 /// A protocol, and its destination port or its number. ICMP has neither.
 using Service = std::pair<std::string, int>;
@@ -81,6 +84,15 @@ Prefix covering_network(const std::vector<Ip>& ips) {
   return network.network();
 }
 
+bool is_public(const Ip& ip) {
+  return std::ranges::none_of(std::array{"10.0.0.0/8", "100.64.0.0/10", "169.254.0.0/16", "172.16.0.0/12",
+                                         "192.168.0.0/16", "fc00::/7", "fe80::/10"},
+                              [&](const char* text) {
+                                const std::optional<Prefix> network = Prefix::parse(text);
+                                return network && network->contains(ip);
+                              });
+}
+
 /// Three or more consecutive ports become a range.
 std::vector<PortRange> as_ranges(const std::vector<int>& sorted) {
   std::vector<PortRange> ranges;
@@ -113,6 +125,8 @@ class PeerNames {
         groups_[port].push_back(text);
       }
     }
+    for (const auto& [name, on] : desired.rows_of(catalog::logical_switch()))
+      for (const Prefix& subnet : config::subnets_of(model_, on)) subnets_.insert(subnet.network());
   }
 
   const std::set<std::string>& members_of(const std::string& group) { return members_[group]; }
@@ -143,10 +157,35 @@ class PeerNames {
         texts.push_back('@' + group);
     texts.insert(texts.end(), left.begin(), left.end());
     std::ranges::sort(texts, natural_less);
-    for (const bool v6 : {false, true}) {
-      std::vector<Ip> ips;
-      std::ranges::copy_if(peers.addresses, std::back_inserter(ips),
-                           [&](const Ip& ip) { return ip.v6 == v6; });
+    for (const bool v6 : {false, true}) add_addresses(peers.addresses, v6, texts, wider);
+    return texts;
+  }
+
+ private:
+  /// The smallest configured subnet that has the address, or else its /24 or /64.
+  Prefix subnet_of(const Ip& ip) const {
+    for (Prefix network = Prefix::of(ip); network.length > 0; --network.length)
+      if (subnets_.contains(network.network())) return network.network();
+    return Prefix{ip, ip.v6 ? 64 : 24}.network();
+  }
+
+  /// Addresses of one IP version are merged only within a subnet, so that a stray peer widens no rule.
+  void add_addresses(const std::set<Ip>& addresses, bool v6, std::vector<std::string>& texts,
+                     std::vector<std::string>& wider) const {
+    std::map<Prefix, std::vector<Ip>> by_subnet;
+    for (const Ip& ip : addresses)
+      if (ip.v6 == v6) by_subnet[subnet_of(ip)].push_back(ip);
+    std::size_t public_subnets = 0;
+    for (const auto& [subnet, ips] : by_subnet)
+      if (!subnets_.contains(subnet) && is_public(subnet.address)) ++public_subnets;
+    if (public_subnets > kMostPublicSubnets) {
+      texts.emplace_back(v6 ? "::/0" : "0.0.0.0/0");
+      wider.push_back(fmt::format(
+          "EVERY IPv{} address, because the peers are in {} public networks; a port scan looks the same",
+          v6 ? 6 : 4, public_subnets));
+      return;
+    }
+    for (const auto& [subnet, ips] : by_subnet) {
       if (ips.size() <= kMostAddresses) {
         for (const Ip& ip : ips) texts.push_back(ip.text());
         continue;
@@ -154,10 +193,8 @@ class PeerNames {
       texts.push_back(cidr_text(covering_network(ips)));
       wider.push_back(fmt::format("all of {}, but {} addresses were seen", texts.back(), ips.size()));
     }
-    return texts;
   }
 
- private:
   /// The largest first.
   std::vector<std::string> whole_groups(const std::set<std::string>& ports) {
     std::map<std::string, std::size_t> seen;
@@ -198,6 +235,7 @@ class PeerNames {
 
   const Desired& desired_;
   network::Model model_;
+  std::set<Prefix> subnets_;                                ///< of the configured switches
   std::map<std::string, std::set<std::string>> members_;    ///< by group
   std::map<std::string, std::vector<std::string>> groups_;  ///< by port
   std::map<std::string, std::vector<Prefix>> networks_;     ///< by peer, filled on first use
@@ -225,6 +263,7 @@ class RuleWriter {
     Peers peers;
     std::set<std::string> members;  ///< the ports of the group that had it
     std::uint64_t packets = 0;
+    bool has_syn = false;
   };
   using ByService = std::map<Service, Traffic>;
   using Listener = std::tuple<std::string, std::optional<Ip>, std::optional<int>>;
@@ -237,7 +276,9 @@ class RuleWriter {
     const LoggedPacket& packet = flow.logged->packet;
     const std::uint64_t packets = flow.logged->tally.packets;
     const std::optional<Service> service = service_of(packet);
-    if (packet.is_later_fragment) {
+    if (packet.is_unlisted()) {
+      unlisted_ += packets;
+    } else if (packet.is_later_fragment) {
       fragments_ += packets;
     } else if (!service || !packet.peer().ip) {
       unnamed_ += packets;
@@ -253,6 +294,7 @@ class RuleWriter {
       names_.add(flow.peer, *packet.peer().ip, traffic.peers);
       traffic.members.insert(flow.port);
       traffic.packets += packets;
+      traffic.has_syn = traffic.has_syn || packet.has_syn;
     }
   }
 
@@ -322,6 +364,18 @@ class RuleWriter {
     left_out(fragments_,
              "they are fragments without ports, and a rule with ports may drop fragmented datagrams");
     left_out(unnamed_, "their protocol or port is 0 or unknown");
+    left_out(unlisted_, "the log has too many different flows to list them; use a later --since");
+    for (const auto& [direction, traffic] : {std::pair("ingress", &ingress_), {"egress", &egress_}}) {
+      std::vector<std::string> unopened;
+      for (const auto& [service, seen] : *traffic)
+        if (service.first == "tcp" && !seen.has_syn)
+          unopened.push_back(fmt::format("tcp/{}", service.second));
+      if (!unopened.empty())
+        notes.push_back(
+            fmt::format("No SYN was seen for {} {}. The packets may be replies of an older connection, which "
+                        "need no rule.",
+                        direction, join(unopened, ", ")));
+    }
     if (const Span& place = group_.places.self; !place.file.instance().empty())
       notes.push_back("A rule in " + place.file.text() +
                       " applies to every instance of the module. Write the names of " +
@@ -338,6 +392,7 @@ class RuleWriter {
   std::uint64_t replies_ = 0;
   std::uint64_t fragments_ = 0;
   std::uint64_t unnamed_ = 0;
+  std::uint64_t unlisted_ = 0;
   std::set<std::string> reply_kinds_;
 };
 
