@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 #include <filesystem>
@@ -129,7 +130,29 @@ TEST_F(AclLog, keeps_only_the_allowed_packets_that_audit_mode_may_have_logged) {
 TEST_F(AclLog, ignores_a_line_that_is_still_being_written) {
   const std::string whole = line("12:00:00", message(40000, 5432));
   write("", kStart + whole.substr(0, whole.find("32,tcp_flags")));
-  EXPECT_EQ(read(), Lines());
+  EXPECT_EQ(read(acl_log_look(0)), Lines());
+  for (const std::size_t length : {std::size_t{1}, std::size_t{22}, whole.size() - 20}) {
+    write("", kStart + whole + whole.substr(0, length));
+    EXPECT_EQ(read(), Lines{flow(1, "12:00:00.000", "12:00:00.000", message(40000, 5432))}) << length;
+  }
+}
+
+TEST_F(AclLog, reads_a_file_backwards_and_stops_well_before_the_given_time) {
+  const auto read_with_old_lines = [&](int count) {
+    std::string log = kStart + line("12:00:01", message(40000, 22));
+    for (int at = 0; at < count; ++at) log += line("11:00:00", message(40000, 22));
+    write("", log + line("12:00:02", message(40000, 22)));
+    return read();
+  };
+  EXPECT_EQ(read_with_old_lines(999), Lines{flow(2, "12:00:01.000", "12:00:02.000", message(40000, 22))});
+  EXPECT_EQ(read_with_old_lines(1000), Lines{flow(1, "12:00:02.000", "12:00:02.000", message(40000, 22))});
+}
+
+TEST_F(AclLog, reads_the_newest_file_first) {
+  write("-20231114", kStart + line("12:00:00", message(40000, 1)));
+  write("-20231115", line("13:00:00", message(40000, 2)));
+  run("touch -d 2023-11-15T12:00:00Z log-20231114; touch -d 2023-11-15T13:00:00Z log-20231115");
+  EXPECT_EQ(read(acl_log_look(kNoon, 1)).back(), flow(1, "13:00:00.000", "13:00:00.000", message(40000, 2)));
 }
 
 TEST_F(AclLog, counts_by_rule_beyond_the_limit_of_flows) {
@@ -138,7 +161,41 @@ TEST_F(AclLog, counts_by_rule_beyond_the_limit_of_flows) {
   write("", log);
   EXPECT_EQ(read(acl_log_look(kNoon, 1)),
             (Lines{flow(2, "12:00:00.000", "12:00:00.000", message(40000, 1)),
-                   flow(2, "12:00:00.000", "12:00:00.000", kDrop + std::string("unlisted")), "unlisted 2"}));
+                   flow(2, "12:00:00.000", "12:00:00.000", kDrop + std::string("unlisted"))}));
+}
+
+TEST_F(AclLog, keeps_flows_for_a_quiet_rule_beside_a_noisy_one) {
+  const std::string quiet = R"(name="db/ingress.drop", verdict=drop, severity=warning, direction=to-lport: )";
+  std::string log = kStart + line("12:00:00", message(40000, 22, quiet));
+  for (int port = 1; port <= 60; ++port) log += line("12:00:01", message(40000, port));
+  write("", log);
+  const Lines lines = read(acl_log_look(kNoon, 50));
+  ASSERT_EQ(lines.size(), 52U);
+  EXPECT_EQ(lines.front(), flow(1, "12:00:00.000", "12:00:00.000", message(40000, 22, quiet)));
+  EXPECT_EQ(lines.back(), flow(10, "12:00:01.000", "12:00:01.000", kDrop + std::string("unlisted")));
+}
+
+TEST_F(AclLog, reports_a_file_that_is_no_log_or_ends_too_early) {
+  const auto read_old = [&](const std::string& text) {
+    write("", text);
+    run("touch -d 2023-11-15T11:00:00Z log");
+    return read();
+  };
+  EXPECT_EQ(read_old("junk\n"), Lines{"unread " + path() + " is not a log of ovn-controller"});
+  EXPECT_EQ(read_old(""), Lines{"ends"});
+  EXPECT_EQ(read_old(kStart), Lines{"ends 2023-11-15T09:00:00.000Z"});
+  EXPECT_EQ(read_with_journal(""), Lines()) << "a node may have nothing to log";
+}
+
+TEST_F(AclLog, reports_gaps_in_the_journal) {
+  const std::string journal =
+      "echo '2023-11-15T13:00:00.000400+00:00 n1 systemd-journald[7]: Suppressed 41 messages from unit'";
+  const std::string suppressed = "journal journald suppressed 41 messages";
+  write("", kStart);
+  EXPECT_EQ(read_with_journal(journal),
+            (Lines{suppressed, "journal the journal begins only at 2023-11-15T13:00:00.000Z"}));
+  write("", "2023-11-15T13:00:05.000Z|00001|vlog|INFO|opened log file\n");
+  EXPECT_EQ(read_with_journal(journal), Lines{suppressed}) << "the daemon is younger than the journal";
 }
 
 TEST_F(AclLog, reports_a_missing_log_and_deleted_lines) {
@@ -150,7 +207,7 @@ TEST_F(AclLog, reports_a_missing_log_and_deleted_lines) {
 }
 
 TEST_F(AclLog, reports_a_damaged_file_unless_it_is_too_old_to_matter) {
-  write("", kStart);
+  write("", kStart + std::string("2023-11-15T14:00:02.000Z|00009|binding|INFO|Claiming lport\n"));
   write(".1.gz", "not compressed");
   EXPECT_EQ(read(), Lines{"unread cannot read " + path() + ".1.gz: gzip exited with 1"});
   run("touch -d 2023-11-15T11:00:00Z log.1.gz");
@@ -166,13 +223,16 @@ TEST_F(AclLog, counts_a_line_of_both_the_journal_and_the_file_once) {
         "ovs|0000{0}|acl_log(ovn_pinctrl0)|INFO|{1}'\n",
         second, text);
   };
-  EXPECT_EQ(read_with_journal(entry(2) + entry(3)), Lines{flow(3, "12:00:01.000", "12:00:03.000", text)});
+  EXPECT_EQ(read_with_journal(entry(2) + entry(3)),
+            (Lines{flow(3, "12:00:01.000", "12:00:03.000", text),
+                   "journal the journal begins only at 2023-11-15T12:00:02.000Z"}));
 }
 
 TEST_F(AclLog, reports_a_failing_journal_and_a_rotation_during_the_read) {
   write("", kStart);
   EXPECT_EQ(read_with_journal("exit 1"), Lines{"unread cannot read the journal: journalctl exited with 1"});
-  EXPECT_EQ(read_with_journal("mv log log.1"), Lines{"unread the log was rotated while kiln read it"});
+  EXPECT_EQ(read_with_journal("[ ! -f log ] || mv log log.1"),
+            Lines{"unread the log was rotated while kiln read it"});
 }
 
 }  // namespace

@@ -55,7 +55,9 @@ TOML
   apply
   assert_converged
 
+  on n1 systemctl stop ovn-controller
   lab kill n3
   run -1 kiln drops
+  shows "n1: ovn-controller is stopped or not responding"
   shows "n3: the log was not read"
 }

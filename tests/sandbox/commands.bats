@@ -178,6 +178,12 @@ TOML
   run -0 kiln drops --sandbox --port t1/b
   shows "1 packet dropped"
   run -64 kiln drops --sandbox --group t3
+
+  # A copy that ends too early is a gap, but a quiet sandbox is none.
+  echo '2020-01-01T00:00:00.000Z|00001|vlog|INFO|opened log file' > old.log
+  run -1 kiln drops --sandbox --log old.log
+  shows "old.log: the log ends at 2020-01-01T00:00:00.000Z, before the time of --since"
+  run -0 kiln drops --sandbox --since "$(date -u -d '+1 hour' +%FT%TZ)"
 }
 
 @test "graph and report draw the sandbox" {

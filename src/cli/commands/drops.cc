@@ -43,7 +43,7 @@ std::string why_no_drops(const Arguments& arguments) {
     return "--json cannot be used with --format " + arguments.format;
   if (!arguments.nodes.empty() && arguments.sandbox) return no_node_in_sandbox(arguments.nodes.front());
   if (!arguments.nodes.empty() && !arguments.drops.logs.empty())
-    return "--log reads no node, so it cannot be used with --node";
+    return "--log replaces the logs of the nodes, so it cannot be used with --node";
   return "";
 }
 
@@ -91,7 +91,7 @@ ExitCode run_drops(const Arguments& arguments, World& world, Screen& screen) {
       .files = *files};
   for (const std::string& text : given.addresses) request.filter.addresses.push_back(*Prefix::parse(text));
   if (arguments.sandbox && request.files.empty())
-    request.files = {{kSandboxChassis, wanted->desired.sandbox + "/ovn-controller.log"}};
+    request.files = {{kSandboxChassis, wanted->desired.sandbox + "/ovn-controller.log", true}};
 
   Session session(wanted->desired, world, arguments, screen);
   const auto summary = survey::drops::collect(wanted->desired, request, session.seams(), session.limits());
@@ -117,6 +117,8 @@ CommandSpec drops_command() {
           "source line, port and flow. Only security groups and ACLs with `log = true` log their drops. For "
           "a security group in audit mode, it also prints the rules that would admit the logged traffic; "
           "--format toml prints only those.\n\n"
+          "The names of rules and ports come from the northbound database, so kiln also queries it with "
+          "--log.\n\n"
           "A packet must match every kind of filter that you give, and one value of each kind.\n\n"
           "Exits with 1 if the result is incomplete, for example because a node is unreachable.",
       .example = "kiln drops --since 1h --group db",
@@ -135,8 +137,8 @@ CommandSpec drops_command() {
             take_drops_address, true},
            kOnlyNode,
            {"--log", "FILE",
-            "read this log of ovn-controller and its rotated copies, not the nodes; repeatable", nullptr,
-            take_drops_value<&DropsArguments::logs>, true},
+            "read this log of ovn-controller and its rotated copies, not the logs of the nodes; repeatable",
+            nullptr, take_drops_value<&DropsArguments::logs>, true},
            {"--format", "SUMMARY", "output format: text, toml or json", nullptr, take_drops_format},
            {"--full", "", "list every row, not only the first 20 of each table", &Arguments::full},
            kSandbox,

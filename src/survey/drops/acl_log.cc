@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/date_time.h"
 #include "base/ip.h"
@@ -127,9 +128,10 @@ NodeLog parse_node_log(std::string node, std::string_view text) {
       log.problems.emplace_back(rest);
     } else if (kind == "begins") {
       log.problems.push_back("the log begins only at " + std::string(rest) + "; use a later --since");
-    } else if (kind == "unlisted") {
-      log.problems.push_back("the log has too many different flows, so " + std::string(rest) +
-                             " packets are counted only by their rule; use a later --since");
+    } else if (kind == "ends") {
+      log.early_end = rest;
+    } else if (kind == "journal") {
+      log.journal_gaps.emplace_back(rest);
     } else if (!line.empty() && unparsed++ == 0) {
       example = line.substr(0, 200);
     }
@@ -138,6 +140,26 @@ NodeLog parse_node_log(std::string node, std::string_view text) {
     log.problems.push_back(count_of(unparsed, "log entry has", "log entries have") +
                            " an unknown format, such as: " + example);
   return log;
+}
+
+void add_daemon_problems(const std::optional<std::string>& levels, NodeLog& log) {
+  if (!levels) {
+    log.problems.emplace_back(
+        "ovn-controller is stopped or not responding, so drops are not logged; run `kiln doctor`");
+    return;
+  }
+  const auto is_kept = [](const std::string& level) { return level == "INFO" || level == "DBG"; };
+  for (const std::string& line : split(*levels, '\n')) {
+    // A module, and its levels for the console, syslog and the file.
+    std::vector<std::string> words = split(line, ' ');
+    std::erase(words, "");
+    if (words.size() != 4 || words[0] != "acl_log" || is_kept(words[3])) continue;
+    const std::string advice = "; add \"acl_log:file:info\" to `levels` in [logging.ovn-controller]";
+    if (is_kept(words[2]))
+      for (const std::string& gap : log.journal_gaps) log.problems.push_back(gap + advice);
+    else
+      log.problems.push_back("ovn-controller discards the log lines of ACLs" + advice);
+  }
 }
 
 }  // namespace kiln::survey::drops

@@ -94,19 +94,31 @@ TEST(AclMessage, refuses_damaged_messages) {
 }
 
 TEST(NodeLog, turns_everything_but_flows_into_problems) {
-  const NodeLog log =
-      parse_node_log("n1", "flow 5000000000 1970-01-01T00:00:01.000Z 1970-01-01T00:00:02.500Z name=\"a\"" +
-                               std::string(kRest) +
-                               "unlisted\nunlisted 3\nbegins T\nunread why\n\nflow x\nawk: out of memory");
+  const NodeLog log = parse_node_log(
+      "n1", "flow 5000000000 1970-01-01T00:00:01.000Z 1970-01-01T00:00:02.500Z name=\"a\"" +
+                std::string(kRest) +
+                "unlisted\nends E\njournal J\nbegins T\nunread why\n\nflow x\nawk: out of memory");
   ASSERT_EQ(log.flows.size(), 1U);
   EXPECT_EQ(log.flows[0].tally.packets, 5'000'000'000U);
   EXPECT_EQ(log.flows[0].tally.first_ms, 1000);
   EXPECT_EQ(log.flows[0].tally.last_ms, 2500);
   EXPECT_EQ(log.problems,
-            (std::vector<std::string>{"the log has too many different flows, so 3 packets are counted only "
-                                      "by their rule; use a later --since",
-                                      "the log begins only at T; use a later --since", "why",
+            (std::vector<std::string>{"the log begins only at T; use a later --since", "why",
                                       "2 log entries have an unknown format, such as: flow x"}));
+  EXPECT_EQ(log.early_end, "E");
+  EXPECT_EQ(log.journal_gaps, std::vector<std::string>{"J"});
+}
+
+TEST(NodeLog, has_problems_if_the_daemon_is_stopped_or_its_lines_are_lost) {
+  const auto problems = [](const std::optional<std::string>& levels) {
+    NodeLog log = parse_node_log("n1", "journal journald suppressed 41 messages");
+    add_daemon_problems(levels, log);
+    return join(log.problems, "\n");
+  };
+  EXPECT_TRUE(problems(std::nullopt).starts_with("ovn-controller is stopped or not responding"));
+  EXPECT_EQ(problems("acl_log   OFF   INFO   INFO\nbfd   OFF   OFF   OFF\n"), "");
+  EXPECT_TRUE(problems("acl_log   OFF   INFO   WARN\n").starts_with("journald suppressed 41 messages; add"));
+  EXPECT_TRUE(problems("acl_log   INFO   ERR   OFF\n").starts_with("ovn-controller discards the log lines"));
 }
 
 }  // namespace

@@ -57,16 +57,6 @@ NodeLog log_in(const Facts& facts, const std::string& node, const LogLook& look)
           .problems = {"the log was not read: " + facts.cause(node, look).value_or("it is missing")}};
 }
 
-/// `levels` is the output of vlog/list: a module, and its levels for the console, syslog and the file.
-bool discards_acl_lines(const std::string& levels) {
-  return std::ranges::any_of(split(levels, '\n'), [](const std::string& line) {
-    std::vector<std::string> words = split(line, ' ');
-    std::erase(words, "");
-    const auto is_kept = [](const std::string& level) { return level == "INFO" || level == "DBG"; };
-    return words.size() == 4 && words[0] == "acl_log" && !is_kept(words[2]) && !is_kept(words[3]);
-  });
-}
-
 NodeLog read_node(const std::string& node, const LogLook& look, transport::Transport& transport,
                   const engine::Limits& limits) {
   // The short query comes first, so that an unreachable node does not use up the long timeout.
@@ -76,11 +66,8 @@ NodeLog read_node(const std::string& node, const LogLook& look, transport::Trans
   if (const auto why = first.cause(node, host))
     return {.node = node, .problems = {"the log was not read: " + *why}};
   NodeLog log = log_in(transport.look(node, {look}, transport::kAclLogTimeout), node, look);
-  if (const auto* seen = first.seen<TextSeen>(node, levels);
-      seen != nullptr && discards_acl_lines(seen->text))
-    log.problems.emplace_back(
-        "ovn-controller discards the log lines of ACLs; add \"acl_log:file:info\" to `levels` in "
-        "[logging.ovn-controller]");
+  const auto* seen = first.seen<TextSeen>(node, levels);
+  add_daemon_problems(seen == nullptr ? std::nullopt : std::optional(seen->text), log);
   return log;
 }
 
@@ -98,6 +85,9 @@ std::vector<NodeLog> read_acl_logs(const Request& request, const std::vector<std
     Facts facts;
     facts.set({file.name, look}, transport::read_local_acl_log(look, file.path));
     logs[at] = log_in(facts, file.name, look);
+    if (const std::optional<std::string>& end = logs[at].early_end; end && !file.is_live)
+      logs[at].problems.push_back("the log ends " + (end->empty() ? "" : "at " + *end + ", ") +
+                                  "before the time of --since; use an earlier --since");
   });
   return logs;
 }

@@ -15,6 +15,7 @@ namespace kiln::survey::drops {
 struct LocalLog {
   std::string name;  ///< shown in place of a node
   std::string path;
+  bool is_live = false;  ///< it is no copy, so a lack of recent lines is no gap
 };
 
 struct Request {

@@ -175,6 +175,9 @@ class Aggregator {
     if (place.rule->is_audit()) audited_.push_back({&logged, place.rule, place.port, peer});
   }
 
+  /// True if the packet is a drop of a rule that the filter includes.
+  bool selects_rule_of(const LoggedPacket& packet) { return place_of(packet).rule != nullptr; }
+
   const std::vector<AuditedFlow>& audited() const { return audited_; }
 
   void move_into(Summary& summary) {
@@ -242,7 +245,16 @@ Result<Summary> summarise(const Desired& desired, const network::Model& model,
   for (const NodeLog& log : logs) {
     summary.nodes.push_back(log.node);
     if (!log.problems.empty()) summary.problems[log.node] = log.problems;
-    for (const LoggedFlow& flow : log.flows) aggregator.add(log.node, flow);
+    std::uint64_t unlisted = 0;
+    for (const LoggedFlow& flow : log.flows) {
+      aggregator.add(log.node, flow);
+      if (flow.packet.is_unlisted() && aggregator.selects_rule_of(flow.packet))
+        unlisted += flow.tally.packets;
+    }
+    if (unlisted > 0)
+      summary.problems[log.node].push_back("the log has too many different flows, so " +
+                                           count_of(unlisted, "packet is", "packets are") +
+                                           " counted only by rule; use a later --since");
   }
   summary.suggestions = suggest_rules(desired, aggregator.audited());
   aggregator.move_into(summary);

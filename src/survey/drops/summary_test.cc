@@ -201,6 +201,35 @@ TEST(SuggestedRules, say_where_they_are_wider_than_the_traffic) {
                   "the group has 2 ports, but some of this traffic was seen at only 1"});
 }
 
+TEST(SuggestedRules, merge_addresses_only_within_a_subnet) {
+  // The first rule for 17 addresses, or `count`, and one stray address.
+  const auto rule_for = [](const std::string& before, const std::string& after, int count = 17) {
+    LoggedNetwork network(tenant("a", kAudit) + "[switches.wide]\nsubnet = \"10.8.0.0/16\"\n");
+    network.log(kIn, "203.0.113.7", "a-db/db1", syn_to(443));
+    for (int at = 1; at <= count; ++at)
+      network.log(kIn, fmt::format("{}{}{}", before, at, after), "a-db/db1", syn_to(443));
+    return suggested(network).at(0);
+  };
+  EXPECT_TRUE(rule_for("10.0.7.", "", 16).ends_with(" 10.0.7.15 10.0.7.16 203.0.113.7: tcp/443"));
+  EXPECT_TRUE(rule_for("10.0.7.", "").starts_with("from 10.0.7.0/27 203.0.113.7: tcp/443; all of"));
+  EXPECT_TRUE(rule_for("10.8.", ".1").starts_with("from 10.8.0.0/19 203.0.113.7: tcp/443; all of"));
+  EXPECT_TRUE(rule_for("10.9.", ".1", 200).ends_with(" 10.9.200.1 203.0.113.7: tcp/443"));
+  EXPECT_TRUE(rule_for("198.18.", ".1", 99).ends_with(" 198.18.99.1 203.0.113.7: tcp/443"));
+  EXPECT_TRUE(rule_for("198.18.", ".1", 100).starts_with("from 0.0.0.0/0: tcp/443; EVERY IPv4 address"));
+}
+
+TEST(SuggestedRules, and_the_summary_report_unlisted_packets_of_the_selected_rules) {
+  LoggedNetwork network(tenant("a", kAudit) + tenant("b"));
+  network.log(kIn, "a-web/web1", "a-db/db1", "unlisted", 3);
+  EXPECT_EQ(
+      suggested(network),
+      Lines{
+          "No rule for 3 packets: the log has too many different flows to list them; use a later --since."});
+  EXPECT_EQ(network.summary()->problems.at("n1"), Lines{"the log has too many different flows, so 3 packets "
+                                                        "are counted only by rule; use a later --since"});
+  EXPECT_TRUE(network.summary({.groups = {"b-db"}})->is_complete());
+}
+
 TEST(SuggestedRules, leave_out_replies_but_keep_old_connections) {
   LoggedNetwork network(tenant("a", kAudit));
   for (const char* fields :
@@ -209,7 +238,9 @@ TEST(SuggestedRules, leave_out_replies_but_keep_old_connections) {
         "icmp,icmp_type=0", "udp,nw_frag=later", "udp,tp_src=40000,tp_dst=0"})
     network.log(kIn, "a-web/web1", "a-db/db1", fields);
   const Lines lines = suggested(network);
-  ASSERT_EQ(lines.size(), 4U);
+  ASSERT_EQ(lines.size(), 5U);
+  EXPECT_TRUE(lines[4].starts_with("No SYN was seen for ingress tcp/5432. The packets may be replies"))
+      << lines[4];
   EXPECT_EQ(lines[0], "from a-web/web1: tcp/5432 tcp/50000");
   EXPECT_TRUE(lines[1].starts_with("No rule for 3 packets: they look like replies")) << lines[1];
 }
