@@ -204,6 +204,10 @@ TEST_F(AclLog, reports_a_missing_log_and_deleted_lines) {
   EXPECT_EQ(read(), Lines{"begins 2023-11-15T13:00:00.000Z"});
   write("", "2023-11-15T13:00:00.000Z|00001|vlog|INFO|opened log file\n");
   EXPECT_EQ(read(), Lines()) << "the daemon is younger";
+  write("",
+        "2023-11-15T13:00:00Z|00001|vlog|INFO|opened log file\n"
+        "2023-11-15T13:00:00Z|00001|pinctrl(ovn_pinctrl0)|INFO|connecting\n");
+  EXPECT_EQ(read(), Lines()) << "each thread numbers its own lines";
 }
 
 TEST_F(AclLog, reports_a_damaged_file_unless_it_is_too_old_to_matter) {

@@ -117,6 +117,7 @@ count_acl_lines() {
       has_time = 1
       if (oldest_line == "" || $0 < oldest_line) oldest_line = $0
       if ($0 > newest_line) newest_line = $0
+      if (/^[^|]*[|]00001[|][a-z_]*[|]/) starts[time_of($0)] = 1
     }
     in_journal && $3 ~ /^systemd-journal/ && $4 == "Suppressed" { suppressed += $5 }
     {
@@ -147,7 +148,7 @@ count_acl_lines() {
       end_file()
       for (key in count) printf "flow %.0f %sZ %sZ %s\n", count[key], first[key], last[key], sample[key]
       if (oldest_line != "") oldest = time_of(oldest_line)
-      is_start = oldest_line ~ /^[^|]*[|]00001[|][a-z_]*[|]/
+      is_start = oldest in starts
       if (suppressed) printf "journal journald suppressed %.0f messages\n", suppressed
       if (journal_begins > since && !(is_start && oldest >= journal_begins))
         print "journal the journal begins only at " journal_begins "Z"
