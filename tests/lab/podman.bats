@@ -244,9 +244,29 @@ answers() { inside "$1" "$2" ping -n -q -c 1 -W 5 "$3"; }
   assert_converged
 }
 
+@test "a container that starts before the chassis has registered waits for it" {
+  on n2 systemctl stop ovn-controller
+  on n1 ovn-sbctl --if-exists chassis-del n2
+  on n2 systemd-run --quiet --on-active=3 --timer-property=AccuracySec=1 systemctl start ovn-controller
+  start n2 '--network web --name web2'
+  answers n2 web2 10.0.1.21
+}
+
+@test "the port of a running container is not deleted" {
+  start n2 '--network back --name web2'
+  cp "$file" whole.toml
+  sed -i '/^ports.web2 = {}$/d' "$file"
+  run -4 apply
+  shows 'a container on n2 uses back-web2: deleting the port would disconnect it'
+  [ "$(on n1 ovn-nbctl lsp-get-up back-web2)" = up ]
+  mv whole.toml "$file"
+  apply
+  assert_converged
+}
+
 @test "vif plug and unplug work on a node from the control machine" {
   on n2 sh -ec 'ip netns add vm; ip link add tap9 up type veth peer name eth0 netns vm'
-  kiln vif plug --node n2 tap9 web-web2 --mac 02:00:00:00:00:09
+  kiln vif plug --node n2 tap9 web/web2 --mac 02:00:00:00:00:09
   eventually 60 on n2 ovs-vsctl get Interface tap9 external_ids:ovn-installed
   run ! start n2 '--rm --network web --name web2'
   shows 'in use on this node, by interface tap9'
@@ -257,6 +277,12 @@ answers() { inside "$1" "$2" ping -n -q -c 1 -W 5 "$3"; }
   kiln vif unplug --node n2 tap9
   run -0 on n2 ovs-vsctl list-ports br-int
   [[ $output != *tap* ]]
+  # The same on the node itself, with the plug-in's copy of kiln.
+  copy=/usr/local/lib/kiln-podman
+  on n2 "$copy/ld.so" --library-path "$copy" "$copy/kiln" vif plug tap9 web-web2
+  [ "$(on n2 ovs-vsctl get Interface tap9 external_ids:iface-id)" = web-web2 ]
+  on n2 "$copy/ld.so" --library-path "$copy" "$copy/kiln" vif unplug tap9
+  run ! on n2 ovs-vsctl list Interface tap9
 }
 
 @test "apply repairs the files, keeps a network of the user, and removes only its own" {
