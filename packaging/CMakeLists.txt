@@ -12,9 +12,9 @@ install(DIRECTORY vdsm/ DESTINATION libexec/vdsm/hooks FILE_PERMISSIONS
   OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
 install(DIRECTORY systemd/ DESTINATION lib/systemd/system)
 install(DIRECTORY firewalld/ DESTINATION lib/firewalld/services)
+install(DIRECTORY monitoring DESTINATION share/kiln)
 foreach(script finish.py libraries.py)
-  install(CODE monitoring DESTINATION share/kiln)
-install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY
+  install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY
     COMMAND \"${CMAKE_CURRENT_SOURCE_DIR}/${script}\" \"$<TARGET_FILE:kiln>\" \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}\")")
 endforeach()
 
