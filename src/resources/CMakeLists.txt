@@ -10,7 +10,7 @@ kiln_layer(resources RANK 5
     provider/files.cc provider/gateways.cc provider/object_name.cc provider/provider.cc provider/published_settings.cc provider/seen.cc provider/user.cc
     clients/incus.cc clients/service.cc
     program_copy.cc
-    podman/network_files.cc podman/podman.cc program_copy.cc
+    podman/network_files.cc podman/podman.cc
     relay/relay.cc relay/remotes.cc relay/state.cc relay/unit.cc
     nb/global_options.cc nb/roster.cc nb/rows.cc nb/api_sequence.cc nb/deployment.cc nb/overlay_networks.cc
     rows/adoption.cc rows/global_marks.cc rows/newer_values.cc rows/references.cc rows/referrers.cc rows/renames.cc

@@ -34,7 +34,8 @@ Result<std::string> list_program_files() {
     paths["kiln"] = reinterpret_cast<const char*>(getauxval(AT_EXECFN));  // NOLINT(performance-no-int-to-ptr)
   }
   if (!paths.contains("ld.so"))
-    return fail(ErrorCode::failed, "this kiln cannot copy itself: set `program` in [provider]");
+    return fail(ErrorCode::failed,
+                "this kiln cannot copy itself: use the portable archive, or set `program` in [provider]");
   std::string lines;
   for (const auto& [name, path] : paths) {
     std::error_code error;

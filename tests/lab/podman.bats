@@ -252,13 +252,14 @@ answers() { inside "$1" "$2" ping -n -q -c 1 -W 5 "$3"; }
   answers n2 web2 10.0.1.21
 }
 
-@test "the port of a running container is not deleted" {
-  start n2 '--network back --name web2'
+@test "a node keeps its chassis while a container runs" {
+  start n2 '--network web --name web2'
   cp "$file" whole.toml
-  sed -i '/^ports.web2 = {}$/d' "$file"
-  run -4 apply
-  shows 'a container on n2 uses back-web2: deleting the port would disconnect it'
-  [ "$(on n1 ovn-nbctl lsp-get-up back-web2)" = up ]
+  key n2 'state = "absent"'
+  run -7 apply
+  shows 'a container on n2 uses port web-web2'
+  on n2 systemctl is-active ovn-controller
+  answers n2 web2 10.0.1.21
   mv whole.toml "$file"
   apply
   assert_converged
@@ -272,6 +273,8 @@ answers() { inside "$1" "$2" ping -n -q -c 1 -W 5 "$3"; }
   shows 'in use on this node, by interface tap9'
   run -1 kiln vif plug --node n2 tap10 web-web1 "$file"
   shows 'n2: *Open vSwitch cannot use tap10'
+  run -3 kiln vif plug --node n2 tap9 web/wbe2
+  shows 'switch `web` has no port `wbe2`'
   run -3 kiln vif unplug --node n9 tap9
   shows 'no node `n9`'
   kiln vif unplug --node n2 tap9

@@ -6,7 +6,6 @@
 #include "resources/host/mark.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
-#include "resources/podman/podman.h"
 
 namespace kiln::resources {
 namespace {
@@ -17,19 +16,6 @@ std::set<std::string> plugged_on(const Context& context, const HostName& host) {
     for (const auto& [uuid, row] : rows->rows())
       if (const auto name = column(row, "external_ids").at("iface-id")) names.insert(*name);
   return names;
-}
-
-/// kiln cannot reconnect a container of podman, as it does with a workload.
-void hold_ports_of_containers(const Context& context, std::map<std::string, std::string>& held) {
-  const auto* ports = context.facts.seen<RowsSeen>(kCluster, switch_ports_look());
-  for (const auto& [host, node] : context.desired.nodes)
-    if (const auto* rows = context.facts.seen<RowsSeen>(host, interfaces_look()))
-      for (const auto& [uuid, row] : rows->rows()) {
-        const ovsdb::Value& ids = column(row, "external_ids");
-        const auto name = ids.at("iface-id");
-        if (name && ids.at(kContainerNetworkKey) && ports && ports->names().contains(*name))
-          held.emplace(*name, "a container on " + host + " uses " + *name);
-      }
 }
 
 }  // namespace
@@ -78,7 +64,6 @@ std::map<std::string, std::string> ports_out_of_reach(const Context& context) {
 
 PortsInUse find_ports_in_use(const Context& context) {
   PortsInUse in_use{.out_of_reach = ports_out_of_reach(context), .names_kept = {}};
-  hold_ports_of_containers(context, in_use.out_of_reach);
   for (const auto& [name, workload] : context.desired.workloads) {
     const bool left_out = context.options.scope.excludes(workload.node);
     if (left_out || context.facts.unknown(workload.node, HostLook{}))

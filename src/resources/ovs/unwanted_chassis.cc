@@ -7,6 +7,7 @@
 #include "resources/ovs/cms_options.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
+#include "resources/podman/podman.h"
 #include "resources/provider/gateways.h"
 #include "resources/steps.h"
 
@@ -46,6 +47,7 @@ class UnwantedChassis : public Resource {
     for (Need& need : needs_of_former_gateway(context, node.name, "exit")) needs_.push_back(std::move(need));
     for (ResourceId& id : unwanted_workloads(context, node.name))
       needs_.push_back({std::move(id), "ovn-controller must release its ports before it stops"});
+    needs_.push_back({podman_id(node.name), "the containers on its networks must stop first"});
   }
 
   std::vector<Probe> probes() const override {
