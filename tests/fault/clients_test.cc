@@ -115,6 +115,28 @@ TEST(Clients, TheOldCaStaysTrustedUntilAllHaveRestarted) {
   expect_current(lab, "n2");
 }
 
+TEST(Clients, RenewalsGoOnWhileAnotherClientHoldsARotationBack) {
+  Lab lab = deployed_with_incus();
+  lab.desired.clients["cms"] = {.name = "cms",
+                                .node = "n3",
+                                .common_name = "",
+                                .lifetime_days = {},
+                                .places = {},
+                                .restart = {"misspelt"}};
+  lab.apply();
+  lab.cluster.replace_authority(1);
+  lab.desired.options.new_authority = true;
+  for (int round = 0; round < 3; ++round) lab.apply();
+  EXPECT_EQ(resources::certificates_in(lab.cluster.host("n2").content(resources::kTrustPath)).size(), 2U);
+  const int starts = lab.cluster.host("n4").units.at(kIncus).starts;
+  lab.desired.options = {};
+  request_renewal(lab);
+  lab.desired.options.scope.renewals = true;
+  lab.apply();
+  EXPECT_EQ(lab.cluster.host("n4").units.at(kIncus).starts, starts + 1);
+  expect_current(lab, "n2");
+}
+
 TEST(Clients, RestartAfterTheServersHaveCertificatesOfTheNewCa) {
   Lab lab = deployed_with_incus();
   lab.cluster.replace_authority(1);

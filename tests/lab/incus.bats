@@ -208,14 +208,16 @@ started() { on "$1" systemctl show -p InvocationID --value incus.service; }
 @test "a unit that ends after its restart stops the run before the next node" {
   local node
   for node in n2 n3; do
-    on "$node" sh -c 'printf "[Service]\nExecStart=sh -c \"test ! -e /run/broken && sleep 9999\"\n" > /etc/systemd/system/cms.service'
+    on "$node" sh -c 'printf "[Service]\nExecStart=sh -c \"test -e /run/broken || sleep 9999\"\n" > /etc/systemd/system/cms.service'
     on "$node" systemctl start cms
   done
   printf '[clients.cms]\nnodes = ["n2", "n3"]\nrestart = "cms"\n' >> "$file"
   before=$(on n3 systemctl show -p InvocationID cms)
   on n2 touch /run/broken
-  run ! apply
-  shows "cms.service ended soon after its restart"
+  for _ in 1 2; do
+    run ! apply
+    shows "cms.service ended soon after its restart"
+  done
   [ "$(on n3 systemctl show -p InvocationID cms)" = "$before" ]
   on n2 rm /run/broken
   run -0 apply
@@ -232,7 +234,7 @@ started() { on "$1" systemctl show -p InvocationID --value incus.service; }
   shows "incus/n4 /etc/ovn/cert_host"
   run -0 apply
   on n4 sh -c 'rm /etc/ovn/cert_host && touch /etc/ovn/cert_host'
-  run -4 apply
+  run -7 apply
   shows "/etc/ovn/cert_host on n4 already exists and is not managed by kiln"
   on n4 rm /etc/ovn/cert_host
   run -0 apply

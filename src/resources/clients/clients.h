@@ -39,7 +39,7 @@ FileLook loaded_look(const std::string& client);
 std::map<std::string, std::string> loaded_by_client(const Facts& facts, const HostName& node,
                                                     const std::string& client);
 
-/// A client on the node has a new certificate, and still runs with an earlier one.
+/// A client on the node is not known to have loaded its current certificate.
 bool has_outdated_client(const Desired& desired, const Facts& facts, const HostName& node);
 
 /// What a database member waits for before it leaves: the running clients of `node` must know its successors.

@@ -140,7 +140,10 @@ class ClientService : public Resource {
     Freshness worst = Freshness::loaded;
     for (const LoadedFile& file : files_)
       worst = std::max(worst, freshness_of(file, loaded[file.key], facts));
-    return !rotates_ && worst == Freshness::renewed;
+    // The first restart of a rotation must wait for the servers, so it is not a renewal.
+    const LoadedFile& trusted = files_.back();
+    if (rotates_ && freshness_of(trusted, loaded[trusted.key], facts) != Freshness::loaded) return false;
+    return worst == Freshness::renewed;
   }
 
   /// A file that this plan will replace counts as replaced.
@@ -163,7 +166,7 @@ class ClientService : public Resource {
   bool is_incus_;
   bool rotates_;
   std::vector<std::string> units_;
-  std::vector<LoadedFile> files_;
+  std::vector<LoadedFile> files_;  ///< the certificate, then the trusted CAs
   std::vector<Need> needs_;
   std::map<std::string, std::string> settings_;
   bool sets_option_;
@@ -260,7 +263,7 @@ bool has_outdated_client(const Desired& desired, const Facts& facts, const HostN
   return std::ranges::any_of(desired.clients, [&](const auto& named) {
     const auto* file = facts.seen<FileSeen>(node, FileLook{certificate_path(kClientPrefix + named.first)});
     std::map<std::string, std::string> loaded = loaded_by_client(facts, node, named.first);
-    return file != nullptr && !loaded.empty() && !units_of_client(named.second).empty() &&
+    return file != nullptr && !units_of_client(named.second).empty() &&
            loaded["certificate"] != pki::sha256(file->content);
   });
 }

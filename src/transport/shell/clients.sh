@@ -57,12 +57,16 @@ restart_client() {
   certificate=$(sha256sum <"$1/cert.pem")
   trusted=$(sha256sum </etc/kiln/pki/ca.pem)
   record=$1/loaded
+  pending=$1/restarting
   loaded="${2}certificate ${certificate%% *}\ntrusted-ca ${trusted%% *}\n"
   if printf %b "$loaded" | cmp -s - "$record"; then exit 10; fi
   shift 2
   for unit; do
-    # One that has failed may have failed for lack of these files.
-    case $(systemctl show -p ActiveState --value -- "$unit") in inactive | deactivating) continue ;; esac
+    # One that has failed may have failed for lack of these files. One that ended after a restart was not stopped.
+    case $(systemctl show -p ActiveState --value -- "$unit") in
+      inactive | deactivating) grep -qsFx -- "$unit" "$pending" || continue ;;
+    esac
+    (umask 022 && printf '%s\n' "$unit" >>"$pending")
     start_unit restart "$unit"
     # systemctl does not wait for a simple service, which may end at once.
     started=$(systemctl show -p ActiveState,InvocationID -- "$unit")
@@ -73,5 +77,6 @@ restart_client() {
     journalctl --no-pager -q -n 5 -o cat -u "$unit" >&2 || true
     exit 1
   done
+  rm -f -- "$pending"
   write_file "$record" 644 "$loaded"
 }
