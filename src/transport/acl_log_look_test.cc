@@ -94,6 +94,15 @@ TEST_F(AclLog, counts_the_lines_of_rotated_files_from_the_given_time_on) {
   EXPECT_EQ(read(), Lines{flow(5, "12:00:00.000", "14:00:01.000", message(40001, 22))});
 }
 
+TEST_F(AclLog, an_old_file_does_not_hide_missing_ones) {
+  write(".2", kStart);
+  write("", line("14:00:00.000", message(40001, 22)));
+  run("touch -d 2020-01-01 log.2");
+  EXPECT_EQ(read().size(), 2U);  // the flow, and the gap
+  run("mv log.2 log.1");
+  EXPECT_EQ(read().size(), 1U);
+}
+
 TEST_F(AclLog, keeps_apart_what_tells_requests_from_replies) {
   write("", kStart + line("12:00:00", message(40000, 80)) +
                 line("12:00:00", message(40000, 80, kDrop, "ack")) +

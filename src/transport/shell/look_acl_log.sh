@@ -37,7 +37,7 @@ print_acl_logs() {
     # While logrotate compresses a file, both exist.
     if [ -n "$tool" ] && [ -n "$suffix" ] && [ -f "${f%.*}" ]; then continue; fi
     if [ "$modified" -lt "$3" ]; then
-      echo '|kiln older'
+      is_after_gap "$2" "$suffix" || echo '|kiln older'
       [ -z "$suffix" ] || continue
     fi
     printf '|kiln file %s\n' "$f"
@@ -159,4 +159,17 @@ count_acl_lines() {
       if (oldest == "") print "unread there is no log of ovn-controller"
       else if (oldest > since && !is_start) print "begins " oldest "Z"
     }'
+}
+
+# is_after_gap LOG SUFFIX   true for LOG.3 if LOG.2 or LOG.1 is missing, as in a partial copy
+is_after_gap() {
+  number=${2#.}
+  number=${number%%.*}
+  case $number in [1-9] | [1-9][0-9]) ;; *) return 1 ;; esac
+  while [ "$number" -gt 1 ]; do
+    number=$((number - 1))
+    set -- "$1" "$1.$number".*
+    [ -f "$1.$number" ] || [ -f "$2" ] || return 0
+  done
+  return 1
 }
