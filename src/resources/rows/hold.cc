@@ -2,6 +2,7 @@
 
 #include "catalog/catalog.h"
 #include "resources/context.h"
+#include "resources/nb/rows.h"
 #include "resources/ovs/plugged.h"
 #include "resources/rows/owned.h"
 
@@ -27,6 +28,44 @@ std::string why_it_stays(const Context& context, const RowKind& kind, const std:
   const auto& held = ports_in_use(context).out_of_reach;
   const auto found = held.find(name);
   return found == held.end() ? "" : found->second + ": deleting the port would disconnect it";
+}
+
+std::map<Uuid, std::string> ports_that_stay(const Context& context) {
+  const RowKind& kind = catalog::logical_switch_port();
+  const RowsSeen* rows = rows_seen(context.facts, kind);
+  std::map<Uuid, std::string> ports;
+  if (rows == nullptr || ports_in_use(context).out_of_reach.empty()) return ports;
+  for (const auto& [key, uuid] : rows_in(context, kind).unwanted) {
+    const std::string name = column(rows->rows().at(uuid), "name").as_string().value_or("");
+    if (std::string why = why_it_stays(context, kind, name); !why.empty()) ports[uuid] = std::move(why);
+  }
+  return ports;
+}
+
+std::string why_filter_stays(const Context& context, const RowKind& kind, const Uuid& uuid) {
+  const RowKind& group_kind = catalog::port_group();
+  if (&kind != &group_kind && &kind != &catalog::acl()) return "";
+  struct FilteringRows {
+    std::map<Uuid, std::string> why;
+  };
+  const auto rows = context.cached<FilteringRows>([&] {
+    FilteringRows found;
+    const std::map<Uuid, std::string> ports = ports_that_stay(context);
+    const RowsSeen* groups = rows_seen(context.facts, group_kind);
+    if (ports.empty() || groups == nullptr) return found;
+    for (const auto& [key, group] : rows_in(context, group_kind).unwanted) {
+      const ovsdb::Row& row = groups->rows().at(group);
+      for (const Uuid& port : column(row, "ports").as_uuids()) {
+        if (!ports.contains(port)) continue;
+        found.why[group] = ports.at(port) + ", so its filters stay too";
+        for (const Uuid& acl : column(row, "acls").as_uuids()) found.why[acl] = found.why[group];
+        break;
+      }
+    }
+    return found;
+  });
+  const auto own = rows->why.find(uuid);
+  return own == rows->why.end() ? "" : own->second;
 }
 
 std::vector<Uuid> groups_of_new_row(const Context& context, const RowSpec& spec) {

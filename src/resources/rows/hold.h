@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,12 @@ std::string why_it_keeps_its_name(const Context& context, const RowSpec& spec, c
                                   bool by_the_file);
 /// That it is there at all.
 std::string why_it_stays(const Context& context, const RowKind& kind, const std::string& name);
+
+/// The switch ports whose deletion is deferred, with the reason. They stay in their port groups, because they
+/// would otherwise be connected and unfiltered.
+std::map<Uuid, std::string> ports_that_stay(const Context& context);
+/// Why an unwanted port group or one of its ACLs stays: it still filters such a port.
+std::string why_filter_stays(const Context& context, const RowKind& kind, const Uuid& uuid);
 
 /// The port groups with ACLs that a new switch port joins at once, so that it never exists without them
 /// (planner/security_order.h). Empty for other rows.

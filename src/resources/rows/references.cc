@@ -24,6 +24,7 @@ const ovsdb::Row* referenced_row(const References& references, const Uuid& uuid,
 
 /// For a reference that the configuration does not have.
 bool is_reference_removed(const References& references, const Uuid& uuid, const Facts& facts) {
+  if (references.kept.contains(uuid)) return false;
   const ovsdb::Row* row = referenced_row(references, uuid, facts);
   return (row != nullptr && is_of(*row, references.cluster)) ||
          (references.single && !references.keys.empty());

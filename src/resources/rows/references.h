@@ -21,6 +21,7 @@ struct References {
   bool single = false;  ///< The column holds one reference, so a configured one replaces an unmanaged one.
   std::map<Uuid, std::string> keys;  ///< The RowSpec::key() of each row.
   std::set<Uuid> there;              ///< The rows that existed when the plan was made.
+  std::set<Uuid> kept = {};          ///< Managed rows that are not wanted there, but stay for now.
 
   ovsdb::Value value() const;
   /// Adds these names to the state, as the attribute `column`.

@@ -39,6 +39,7 @@ class UnwantedRow : public Resource {
     const ovsdb::Row& row = rows_seen(context.facts, kind)->rows().at(uuid);
     if (kind.name_column[0] != '\0')
       in_use_ = why_it_stays(context, kind, column(row, kind.name_column).as_string().value_or(""));
+    if (in_use_.empty()) in_use_ = why_filter_stays(context, kind, uuid);
     if (in_use_.empty()) in_use_ = why_referenced(context, kind, uuid);
     if (kind.parent) {
       taken_ = take_from_parents(context, kind, uuid);

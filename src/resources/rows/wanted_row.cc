@@ -83,6 +83,9 @@ struct OfKind {
                                         .single = key.refers_to_one(),
                                         .keys = {},
                                         .there = {}};
+      if (&kind == &catalog::port_group() && &key.refers_to() == &catalog::logical_switch_port())
+        for (const auto& [port, why] : ports_that_stay(context))
+          no_ties.references[key.column].kept.insert(port);
     }
   }
 
