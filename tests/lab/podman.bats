@@ -273,6 +273,8 @@ answers() { inside "$1" "$2" ping -n -q -c 1 -W 5 "$3"; }
   shows 'in use on this node, by interface tap9'
   run -1 kiln vif plug --node n2 tap10 web-web1 "$file"
   shows 'n2: *Open vSwitch cannot use tap10'
+  run -1 kiln vif plug --node n2 tap10 web/near
+  shows 'port web-near is in use on n1'
   run -3 kiln vif plug --node n2 tap9 web/wbe2
   shows 'switch `web` has no port `wbe2`'
   run -3 kiln vif unplug --node n9 tap9

@@ -24,6 +24,7 @@
 #include "cli/vif_settings.h"
 #include "config/decoding/format.h"
 #include "config/load.h"
+#include "engine/engine.h"
 #include "network/ports.h"
 #include "pki/digest.h"
 #include "resources/paths.h"
@@ -66,12 +67,41 @@ Result<std::string> run_vif_script_here(const std::string& script) {
   return vif_script_output(transport::run_process({"/bin/sh", "-s"}, script, kVifScriptTimeout));
 }
 
-/// Runs the script on the node of --node, which `file` defines, or else on this machine. `script` gets the
-/// configuration, or null on this machine.
-Result<> run_vif_script(const std::function<std::string(const Desired*)>& script, const std::string& file,
-                        const Arguments& arguments, World& world, Screen& screen) {
+/// It is no error, because a live migration connects the new node first.
+void warn_if_bound_elsewhere(const std::string& port, const std::string& node, const Wanted& wanted,
+                             Session& session, Screen& screen) {
+  const RowsLook bindings_look{Database::southbound, "Port_Binding", {"chassis", "logical_port"}};
+  const RowsLook chassis_look{Database::southbound, "Chassis", {"name"}};
+  const Facts facts = engine::observe(wanted.desired, {{kCluster, bindings_look}, {kCluster, chassis_look}},
+                                      session.seams(), {});
+  const auto* bindings = facts.seen<RowsSeen>(kCluster, bindings_look);
+  const auto* chassis = facts.seen<RowsSeen>(kCluster, chassis_look);
+  if (bindings == nullptr || chassis == nullptr)
+    return screen.talk(
+        "warning: cannot read the southbound database, so the port may be in use on another node\n");
+  for (const auto& [uuid, row] : bindings->rows()) {
+    const std::optional<Uuid> holder = column(row, "chassis").as_uuid();
+    if (column(row, "logical_port").as_string() != port || !holder) continue;
+    for (const auto& [name, id] : chassis->names())
+      if (id == *holder && name != node)
+        screen.talk(fmt::format(
+            "warning: port {} is in use on {}; both nodes compete for it until you unplug it there\n", port,
+            name));
+  }
+}
+
+struct VifScript {
+  std::string text;
+  std::string port;  ///< that it binds, or ""
+};
+
+/// Runs the script on the node of --node, which `file` defines, or else on this machine. `make_script` gets
+/// the configuration, or null on this machine.
+Result<> run_vif_script(const std::function<Result<VifScript>(const Desired*)>& make_script,
+                        const std::string& file, const Arguments& arguments, World& world, Screen& screen) {
   if (arguments.nodes.empty()) {
-    KILN_TRY(run_vif_script_here(script(nullptr)));
+    KILN_TRY_ASSIGN(const VifScript script, make_script(nullptr));
+    KILN_TRY(run_vif_script_here(script.text));
     return {};
   }
   Arguments of_file = arguments;
@@ -79,9 +109,11 @@ Result<> run_vif_script(const std::function<std::string(const Desired*)>& script
   const std::optional<Wanted> wanted = load_wanted(of_file, world, screen);
   if (!wanted) return fail(ErrorCode::precondition, "no interface was changed");
   const std::string& node = arguments.nodes.front();
+  KILN_TRY_ASSIGN(const VifScript script, make_script(&wanted->desired));
   Session session(wanted->desired, world, of_file, screen);
+  if (!script.port.empty()) warn_if_bound_elsewhere(script.port, node, *wanted, session, screen);
   const Result<std::string> ran =
-      vif_script_output(session.seams().transport.run(node, script(&wanted->desired), kVifScriptTimeout));
+      vif_script_output(session.seams().transport.run(node, script.text, kVifScriptTimeout));
   if (!ran) return fail(ran.error(), node);
   return {};
 }
@@ -98,11 +130,19 @@ Result<> plug_interface(const Arguments& arguments, const std::string& file, Wor
   KILN_TRY(check_link_name(link));
   if (!config::is_normal(Format::northbound_name, port))
     return fail(ErrorCode::precondition, config::in_backticks(port) + " is not the name of a logical port");
-  const auto script = [&](const Desired* desired) {
+  const auto script = [&](const Desired* desired) -> Result<VifScript> {
     const RowSpec* row = desired == nullptr ? nullptr : desired->find(catalog::logical_switch_port(), port);
-    return transport::plug_script(
-        link, interface_settings(row == nullptr ? port : row->row_name(),
-                                 {{"attached-mac", arguments.vif.mac}, {"vm-id", arguments.vif.vm_id}}));
+    const std::size_t slash = port.find('/');
+    if (row == nullptr && desired != nullptr && slash != std::string::npos &&
+        desired->find(catalog::logical_switch(), port.substr(0, slash)) != nullptr)
+      return fail(ErrorCode::precondition,
+                  fmt::format("switch {} has no port {}; `kiln ports` lists the ports",
+                              config::in_backticks(port.substr(0, slash)),
+                              config::in_backticks(port.substr(slash + 1))));
+    const std::string name = row == nullptr ? port : row->row_name();
+    const std::vector<std::string> settings =
+        interface_settings(name, {{"attached-mac", arguments.vif.mac}, {"vm-id", arguments.vif.vm_id}});
+    return VifScript{.text = transport::plug_script(link, settings), .port = name};
   };
   return run_vif_script(script, file, arguments, world, screen);
 }
@@ -110,8 +150,10 @@ Result<> plug_interface(const Arguments& arguments, const std::string& file, Wor
 Result<> unplug_interface(const Arguments& arguments, const std::string& file, World& world, Screen& screen) {
   KILN_TRY(check_link_name(arguments.words[0]));
   return run_vif_script(
-      [&](const Desired* /*desired*/) { return transport::unplug_script(arguments.words[0]); }, file,
-      arguments, world, screen);
+      [&](const Desired* /*desired*/) {
+        return VifScript{.text = transport::unplug_script(arguments.words[0]), .port = ""};
+      },
+      file, arguments, world, screen);
 }
 
 /// netavark reads an error from stdout. Rootless podman runs it as root of a user namespace.
