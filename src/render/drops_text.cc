@@ -127,8 +127,7 @@ class Page {
   std::string headline() const {
     std::string counts =
         summary_.dropped + summary_.would_drop == 0 ? "No drops" : packets(summary_.dropped) + " dropped";
-    if (summary_.would_drop > 0)
-      counts += fmt::format(" (enforcing the audited groups would drop {} more)", summary_.would_drop);
+    if (summary_.would_drop > 0) counts += fmt::format(" (audit mode admitted {} more)", summary_.would_drop);
     return one_line(fmt::format("{} in the logs of {} since {}{}{}.", counts,
                                 summary_.nodes.empty() ? "no chassis" : hosts_in_short(summary_.nodes),
                                 time_text(summary_.since_ms), summary_.is_filtered ? " (filtered)" : "",
@@ -220,7 +219,7 @@ std::string drops_toml(const survey::drops::Summary& summary) {
   std::string text = summary.suggestions.empty()
                          ? comment("No security group in audit mode logged any traffic.")
                          : comment(
-                               "Add these rules to the groups in audit mode to admit the logged traffic. "
+                               "Merge these rules into the groups in audit mode to admit the logged traffic. "
                                "Review them first.") +
                                comment(
                                    "A name admits IPv4 and IPv6, and a group also its future ports. A rule "

@@ -14,6 +14,8 @@ std::vector<std::string> restarted_services(const Step& step) {
       services.push_back(bgp->daemon);
     if (const auto* unit = std::get_if<UnitAction>(&action); unit && unit->verb == UnitVerb::restart)
       services.push_back(unit->unit);
+    if (const auto* client = std::get_if<RestartClient>(&action))
+      services.insert(services.end(), client->units.begin(), client->units.end());
   }
   return services;
 }
