@@ -146,6 +146,14 @@ TEST_F(AclLog, ignores_a_line_that_is_still_being_written) {
   }
 }
 
+TEST_F(AclLog, reports_the_unfinished_last_line_of_a_copy) {
+  const std::string whole = line("12:00:00", message(40000, 5432));
+  write("", kStart + whole.substr(0, whole.size() - 1));
+  run("touch -d '1 hour ago' log");
+  EXPECT_EQ(read(acl_log_look(0)), Lines{"unread the last line of " + path() +
+                                         " is not counted; end it with a newline if it is complete"});
+}
+
 TEST_F(AclLog, reads_a_file_backwards_and_stops_well_before_the_given_time) {
   const auto read_with_old_lines = [&](int count) {
     std::string log = kStart + line("12:00:01", message(40000, 22));

@@ -45,6 +45,10 @@ print_acl_logs() {
       print_acl_log "$f" "$tool" -dc -- "$f"
     else
       print_acl_log "$f" tac -- "$f" | stop_at_time "$4"
+      # A copied excerpt often lacks its last newline, but a port number may have been cut off as well.
+      if [ -z "$1" ] && [ "$modified" -lt $(($(date +%s) - 60)) ] && [ -n "$(tail -c 1 -- "$f")" ]; then
+        printf '|kiln unread the last line of %s is not counted; end it with a newline if it is complete\n' "$f"
+      fi
     fi < /dev/null
   done
 }
