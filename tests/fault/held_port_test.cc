@@ -44,5 +44,32 @@ TEST(HeldPort, KeepsItsFiltersUntilItIsDeleted) {
   }
 }
 
+TEST(HeldPort, KeepsTheAclsOfItsSwitchAndTheirSets) {
+  RunInput first = deployment(3);
+  first.row(catalog::address_set(), "blocked")["addresses"] = Texts{"192.0.2.1"};
+  RowSpec& rule = first.row(catalog::switch_acl(), "ls1/closed");
+  rule["action"] = "drop";
+  rule["direction"] = "to-lport";
+  rule["match"] = "ip4.src == $blocked";
+  rule["priority"] = 1000;
+  Lab before(first);
+  ASSERT_THAT(run_again(before), testing::IsEmpty());
+  before.cluster.settle();
+  RunInput without_switches = first;
+  without_switches.rows.clear();
+  without_switches.workloads.clear();
+  without_switches.checks.clear();
+  Lab lab(without_switches, before.cluster);
+  lab.cluster.host("n2").reachable = false;
+  const Plan plan = lab.plan().plan;
+  int filters = 0;
+  for (const Change& change : plan.changes)
+    if (change.id.kind == catalog::switch_acl().name || change.id.kind == catalog::address_set().name) {
+      EXPECT_THAT(change.why, testing::HasSubstr("its filters stay")) << change.id.text();
+      ++filters;
+    }
+  EXPECT_EQ(filters, 2);
+}
+
 }  // namespace
 }  // namespace kiln::test::held_port_test

@@ -42,28 +42,57 @@ std::map<Uuid, std::string> ports_that_stay(const Context& context) {
   return ports;
 }
 
-std::string why_filter_stays(const Context& context, const RowKind& kind, const Uuid& uuid) {
-  const RowKind& group_kind = catalog::port_group();
-  if (&kind != &group_kind && &kind != &catalog::acl()) return "";
-  struct FilteringRows {
-    std::map<Uuid, std::string> why;
-  };
-  const auto rows = context.cached<FilteringRows>([&] {
-    FilteringRows found;
+namespace {
+
+/// The unwanted rows that filter a port of ports_that_stay(), with the reason.
+struct FilteringRows {
+  std::map<Uuid, std::string> why;
+
+  explicit FilteringRows(const Context& context) {
     const std::map<Uuid, std::string> ports = ports_that_stay(context);
-    const RowsSeen* groups = rows_seen(context.facts, group_kind);
-    if (ports.empty() || groups == nullptr) return found;
-    for (const auto& [key, group] : rows_in(context, group_kind).unwanted) {
-      const ovsdb::Row& row = groups->rows().at(group);
-      for (const Uuid& port : column(row, "ports").as_uuids()) {
-        if (!ports.contains(port)) continue;
-        found.why[group] = ports.at(port) + ", so its filters stay too";
-        for (const Uuid& acl : column(row, "acls").as_uuids()) found.why[acl] = found.why[group];
-        break;
-      }
-    }
+    if (ports.empty()) return;
+    for (const RowKind* kind : {&catalog::port_group(), &catalog::logical_switch()})
+      for (const auto& [uuid, row] : unwanted_rows(context, *kind))
+        for (const Uuid& port : column(*row, "ports").as_uuids())
+          if (ports.contains(port)) {
+            keep_with_acls(context, uuid, *row, ports.at(port) + ", so its filters stay too");
+            break;
+          }
+  }
+
+ private:
+  static std::map<Uuid, const ovsdb::Row*> unwanted_rows(const Context& context, const RowKind& kind) {
+    std::map<Uuid, const ovsdb::Row*> found;
+    if (const RowsSeen* rows = rows_seen(context.facts, kind))
+      for (const auto& [key, uuid] : rows_in(context, kind).unwanted) found[uuid] = &rows->rows().at(uuid);
     return found;
-  });
+  }
+
+  void keep_with_acls(const Context& context, const Uuid& holder, const ovsdb::Row& row,
+                      const std::string& reason) {
+    why[holder] = reason;
+    const RowsSeen* acls = rows_seen(context.facts, catalog::acl());
+    std::string matches;
+    for (const Uuid& acl : column(row, "acls").as_uuids()) {
+      why[acl] = reason;
+      if (acls != nullptr && acls->rows().contains(acl))
+        matches += column(acls->rows().at(acl), "match").as_string().value_or("") + ' ';
+    }
+    // OVN ignores an ACL whose match names a missing set. A longer name with the same start only keeps more.
+    for (const RowKind* kind : {&catalog::address_set(), &catalog::port_group()})
+      for (const auto& [uuid, set] : unwanted_rows(context, *kind))
+        if (const std::string name = column(*set, "name").as_string().value_or("");
+            matches.contains('$' + name) || matches.contains('@' + name))
+          why.emplace(uuid, reason);
+  }
+};
+
+}  // namespace
+
+std::string why_filter_stays(const Context& context, const RowKind& kind, const Uuid& uuid) {
+  if (&kind != &catalog::port_group() && &kind != &catalog::address_set() && !catalog::is_acl(kind))
+    return "";
+  const auto rows = context.cached<FilteringRows>([&] { return FilteringRows(context); });
   const auto own = rows->why.find(uuid);
   return own == rows->why.end() ? "" : own->second;
 }

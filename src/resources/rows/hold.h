@@ -24,7 +24,7 @@ std::string why_it_stays(const Context& context, const RowKind& kind, const std:
 /// The switch ports whose deletion is deferred, with the reason. They stay in their port groups, because they
 /// would otherwise be connected and unfiltered.
 std::map<Uuid, std::string> ports_that_stay(const Context& context);
-/// Why an unwanted port group or one of its ACLs stays: it still filters such a port.
+/// Why an unwanted ACL, port group or address set stays: it still filters such a port.
 std::string why_filter_stays(const Context& context, const RowKind& kind, const Uuid& uuid);
 
 /// The port groups with ACLs that a new switch port joins at once, so that it never exists without them
