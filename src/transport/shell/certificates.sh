@@ -18,7 +18,7 @@ install_certificate() {
   [ -s "$n/key.pem" ]
   umask 022
   printf %s "$3" >"$n/cert.pem"
-  [ ! -f "$1/loaded" ] || cp -- "$1/loaded" "$n/" # see restart_client
+  for record in "$1/loaded" "$1/restarting"; do [ ! -f "$record" ] || cp -- "$record" "$n/"; done # see restart_client
   sync "$n/cert.pem" "$n/key.pem"
   switch_certificate "$1"
 }
