@@ -276,7 +276,7 @@ answers() { inside "$1" "$2" ping -n -q -c 1 -W 5 "$3"; }
   run -1 kiln vif plug --node n2 tap10 web/near
   shows 'port web-near is in use on n1'
   run -3 kiln vif plug --node n2 tap9 web/wbe2
-  shows 'switch `web` has no port `wbe2`'
+  shows 'there is no port `web/wbe2`'
   run -3 kiln vif unplug --node n9 tap9
   shows 'no node `n9`'
   kiln vif unplug --node n2 tap9

@@ -132,13 +132,11 @@ Result<> plug_interface(const Arguments& arguments, const std::string& file, Wor
     return fail(ErrorCode::precondition, config::in_backticks(port) + " is not the name of a logical port");
   const auto script = [&](const Desired* desired) -> Result<VifScript> {
     const RowSpec* row = desired == nullptr ? nullptr : desired->find(catalog::logical_switch_port(), port);
-    const std::size_t slash = port.find('/');
-    if (row == nullptr && desired != nullptr && slash != std::string::npos &&
-        desired->find(catalog::logical_switch(), port.substr(0, slash)) != nullptr)
+    if (row == nullptr && desired != nullptr && port.contains('/'))
       return fail(ErrorCode::precondition,
-                  fmt::format("switch {} has no port {}; `kiln ports` lists the ports",
-                              config::in_backticks(port.substr(0, slash)),
-                              config::in_backticks(port.substr(slash + 1))));
+                  desired->network_errors.empty()
+                      ? "there is no port " + config::in_backticks(port) + "; `kiln ports` lists the ports"
+                      : "the logical networks have errors: correct them, or give the port's name in OVN");
     const std::string name = row == nullptr ? port : row->row_name();
     const std::vector<std::string> settings =
         interface_settings(name, {{"attached-mac", arguments.vif.mac}, {"vm-id", arguments.vif.vm_id}});
