@@ -144,7 +144,7 @@ struct Body {
     return std::string(shell::clients) + "set_incus_option" + quote_words({act.key, act.value});
   }
   std::string operator()(const RestartClient& act) const {
-    return std::string(shell::write_file) + shell::units + shell::clients + "restart_client" +
+    return std::string(shell::write_file) + shell::clients + "restart_client" +
            quote_words({act.directory, escape_for_printf(act.settings)}) + quote_words(act.units);
   }
   std::string operator()(const WriteSecret&) const { return {}; }

@@ -67,13 +67,14 @@ restart_client() {
       inactive | deactivating) grep -qsFx -- "$unit" "$pending" || continue ;;
     esac
     (umask 022 && printf '%s\n' "$unit" >>"$pending")
-    start_unit restart "$unit"
-    # systemctl does not wait for a simple service, which may end at once.
-    started=$(systemctl show -p ActiveState,InvocationID -- "$unit")
-    sleep 3
-    now=$(systemctl show -p ActiveState,InvocationID -- "$unit")
-    case $now in *ActiveState=active*) [ "$now" != "$started" ] || continue ;; esac
-    echo "$unit ended soon after its restart" >&2
+    if systemctl restart -- "$unit"; then
+      # systemctl does not wait for a simple service, which may end at once.
+      started=$(systemctl show -p ActiveState,InvocationID -- "$unit")
+      sleep 3
+      now=$(systemctl show -p ActiveState,InvocationID -- "$unit")
+      case $now in *ActiveState=active*) [ "$now" != "$started" ] || continue ;; esac
+      echo "$unit ended soon after its restart" >&2
+    fi
     journalctl --no-pager -q -n 5 -o cat -u "$unit" >&2 || true
     exit 1
   done
