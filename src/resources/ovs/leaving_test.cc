@@ -161,8 +161,9 @@ TEST(UnwantedCertificate, goes_after_its_daemon) {
   const ResourceId id{"certificate", "n2/ovn-controller"};
   EXPECT_EQ(bench.find(id), nullptr);
   bench.see("n2", FileLook{"/etc/kiln/pki/ovn-controller/cert.pem"}, file("…"));
-  EXPECT_EQ(bench.needs(id),
-            "database/n2/nb\ndatabase/n2/sb\nnorthd/n2\nchassis/n2\nclient/n2\nincus/n2\nprovider/n2\nrelay/n2\n");
+  EXPECT_EQ(
+      bench.needs(id),
+      "database/n2/nb\ndatabase/n2/sb\nnorthd/n2\nchassis/n2\nclient/n2\nincus/n2\nprovider/n2\nrelay/n2\n");
   EXPECT_EQ(bench.steps(id), "certificate/n2/ovn-controller:remove\n  remove /etc/kiln/pki/ovn-controller\n");
 }
 
