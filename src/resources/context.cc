@@ -57,9 +57,15 @@ std::string Context::endpoints_of(Database database) const {
 std::vector<Need> Context::needs_of_members(Database database, const std::string& reason) const {
   const Membership& members = memberships.at(database);
   std::vector<Need> needs;
-  for (const NodeSpec* central : nodes_with("central"))
-    if (!members.put_off.contains(central->name))
-      needs.push_back({database_id(central->name, database), reason, members.has(*central, database)});
+  for (const NodeSpec* central : nodes_with("central")) {
+    if (members.put_off.contains(central->name)) continue;
+    // A killed run can leave the file of a server that has not joined yet.
+    const auto file = members.addresses.find(central->name);
+    const bool is_joining = file != members.addresses.end() && !members.servers.empty() &&
+                            !members.servers.contains(file->second);
+    needs.push_back(
+        {database_id(central->name, database), reason, members.has(*central, database) && !is_joining});
+  }
   return needs;
 }
 
