@@ -218,7 +218,7 @@ started() { on "$1" systemctl show -p InvocationID --value incus.service; }
     run ! apply
     shows "cms.service ended soon after its restart"
   done
-  run ! kiln certs reissue client-cms "$file" -y
+  run -0 kiln certs reissue client-cms "$file" -y
   run ! apply
   shows "cms.service ended soon after its restart"
   [ "$(on n3 systemctl show -p InvocationID cms)" = "$before" ]
