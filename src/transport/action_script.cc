@@ -73,7 +73,8 @@ struct Body {
     return std::string(shell::remove_address) + "remove_address" + quote_words({act.link, act.address});
   }
   std::string operator()(const UnitAction& act) const {
-    return std::string(shell::units) + "change_unit" + quote_words({to_string(act.verb), act.unit});
+    return std::string(shell::start_limit) + shell::units + "change_unit" +
+           quote_words({to_string(act.verb), act.unit});
   }
   std::string operator()(const DaemonReload&) const { return "systemctl daemon-reload"; }
   std::string operator()(const InstallPackages& act) const { return install_packages(act); }
@@ -144,13 +145,13 @@ struct Body {
     return std::string(shell::clients) + "set_incus_option" + quote_words({act.key, act.value});
   }
   std::string operator()(const RestartClient& act) const {
-    return std::string(shell::write_file) + shell::clients + "restart_client" +
+    return std::string(shell::write_file) + shell::start_limit + shell::clients + "restart_client" +
            quote_words({act.directory, escape_for_printf(act.settings)}) + quote_words(act.units);
   }
   std::string operator()(const WriteSecret&) const { return {}; }
   std::string operator()(const ConfigureBgp&) const { return {}; }
   std::string operator()(const ReleaseBgp& act) const {
-    return std::string(shell::bgp_daemon) + "release_bgp" + quote_words({act.daemon});
+    return std::string(shell::start_limit) + shell::bgp_daemon + "release_bgp" + quote_words({act.daemon});
   }
   std::string operator()(const RemoveKept&) const {
     const std::string_view file = file_path(Database::northbound);
@@ -217,7 +218,7 @@ std::string install_script(const IssueCertificate& action, const std::string& su
 }
 
 std::string bgp_script(const ConfigureBgp& action, std::string_view password) {
-  return script(std::string(shell::bgp_daemon) + "configure_bgp" +
+  return script(std::string(shell::start_limit) + shell::bgp_daemon + "configure_bgp" +
                 quote_words({action.daemon, action.content, password}));
 }
 

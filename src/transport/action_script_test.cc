@@ -650,6 +650,22 @@ TEST_F(ActionScript, says_why_a_unit_does_not_start) {
   EXPECT_EQ(skipped.errors, "the unit was not started because one of its conditions is not met\n");
 }
 
+TEST_F(ActionScript, starts_a_unit_that_has_reached_its_start_limit) {
+  stand_in("systemctl", "case $1 in reset-failed) : >" + path("reset") + " ;; start | restart) rm " +
+                            path("reset") + " ;; esac");
+  for (const UnitVerb verb : {UnitVerb::start, UnitVerb::restart}) {
+    const Ended ended = run(Action(UnitAction{"a.service", verb}));
+    EXPECT_EQ(ended.exit_code, kChanged) << ended.errors;
+  }
+}
+
+TEST_F(ActionScript, starts_a_unit_that_is_not_loaded) {
+  stand_in("systemctl", "[ \"$1\" != reset-failed ] || { echo 'Unit a.service not loaded.' >&2; exit 1; }");
+  const Ended ended = run(Action(UnitAction{"a.service", UnitVerb::start}));
+  EXPECT_EQ(ended.exit_code, kChanged);
+  EXPECT_EQ(ended.errors, "");
+}
+
 // unattended-upgrades, say, which holds one lock or another at any moment.
 TEST_F(ActionScript, waits_for_whoever_holds_a_lock_of_dpkg_or_apt) {
   const std::string held = "[ -e " + path("tried-$1") + " ] || { : >" + path("tried-$1") + "; echo ";

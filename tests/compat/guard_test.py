@@ -55,7 +55,8 @@ class ArmedGuard(unittest.TestCase):
         self.assertEqual((self.root / "addresses").read_text(), "10.99.0.1/24\n")
         calls = (self.root / "systemctl.log").read_text().splitlines()
         self.assertIn("--quiet enable -- kiln-bridge-br-more.service", calls)
-        self.assertIn("restart -- kiln-bridge-br-more.service", calls)
+        self.assertLess(calls.index("reset-failed -- kiln-bridge-br-more.service"),
+                        calls.index("restart -- kiln-bridge-br-more.service"))
 
     def test_disarming_keeps_the_change(self):
         self.call("disarm_guard")

@@ -84,6 +84,17 @@ drift() {
   assert_converged
 }
 
+@test "a daemon is started though it has reached systemd's start limit" {
+  local limit=/run/systemd/system/ovn-controller.service.d/limit.conf
+  # The unit is not `failed`, so a plan cannot see the limit. The same holds during a crash loop.
+  on n3 sh -ec 'mkdir -p "${0%/*}"; printf "[Unit]\nStartLimitIntervalSec=1h\nStartLimitBurst=1\n" > "$0"; systemctl daemon-reload
+    systemctl reset-failed ovn-controller; systemctl restart ovn-controller; systemctl stop ovn-controller' "$limit"
+  run apply
+  on n3 sh -ec 'rm "$0"; systemctl daemon-reload' "$limit"
+  [ "$status" = 0 ]
+  assert_converged
+}
+
 @test "a database server that was stopped is started, and its member is connected again" {
   on n2 systemctl stop ovn-ovsdb-server-nb.service
   run kiln status "$file"

@@ -13,7 +13,7 @@ frr_runs_with() {
   printf '%s\n' "$running" | masked
 }
 
-# configure_bgp DAEMON TEXT PASSWORD
+# configure_bgp DAEMON TEXT PASSWORD   needs start_limit.sh
 configure_bgp() {
   f=/etc/$1/$1.conf
   trap 'rm -f "$f.kiln-new"' EXIT
@@ -50,7 +50,7 @@ keep_edited() {
 
 # Sessions stay where they can. birdc ends well whatever the daemon says.
 load_bird() {
-  systemctl --quiet is-active bird.service || { systemctl restart bird.service; return; }
+  systemctl --quiet is-active bird.service || { reset_and_start restart bird.service; return; }
   said=$(birdc configure)
   case $said in *Reconfigur*) birdc enable all ;; *) printf '%s\n' "$said" >&2 && exit 1 ;; esac
 }
@@ -58,8 +58,7 @@ load_bird() {
 # frr-reload.py would have the password in its log, and in arguments.
 load_frr() {
   sed -i -E 's/^(bgpd|bfdd)=no/\1=yes/' /etc/frr/daemons
-  systemctl reset-failed frr.service || true
-  systemctl restart frr.service
+  reset_and_start restart frr.service
   deadline=$(($(date +%s) + 60))
   until frr_has_loaded && frr_runs_with >/etc/kiln/frr.running; do
     [ "$(date +%s)" -lt "$deadline" ] || { echo 'FRR did not load its configuration within 60 s: check the journal of frr.service' >&2 && exit 1; }
@@ -74,7 +73,7 @@ frr_has_loaded() {
   case $said in *'restart running'*) return 1 ;; esac
 }
 
-# release_bgp DAEMON
+# release_bgp DAEMON   needs start_limit.sh
 release_bgp() {
   f=/etc/$1/$1.conf
   [ -e "/etc/kiln/$1.was" ] || exit 10
@@ -84,6 +83,6 @@ release_bgp() {
   for file in "$f" "/etc/$1/daemons"; do [ ! -e "$file.kiln-former" ] || mv -fT "$file.kiln-former" "$file"; done
   ! grep -qs kilnvrf "$f.sav" || rm "$f.sav" # of vtysh's `write`
   [ "$enabled" = enabled ] || ! systemctl --quiet is-enabled "$1.service" || systemctl --quiet disable "$1.service"
-  [ "$ran" != active ] || [ ! -e "$f" ] || systemctl start "$1.service"
+  [ "$ran" != active ] || [ ! -e "$f" ] || reset_and_start start "$1.service"
   rm -f "/etc/kiln/$1.conf" "/etc/kiln/$1.running" "/etc/kiln/$1.loading" "/etc/kiln/$1.was"
 }

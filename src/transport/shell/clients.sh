@@ -50,7 +50,7 @@ set_incus_option() {
   timeout 120 incus --force-local config set "$1=$2" || { echo "Incus did not accept $1" >&2; exit 1; }
 }
 
-# restart_client DIRECTORY SETTINGS UNIT…   SETTINGS as printf(1) has it for %b
+# restart_client DIRECTORY SETTINGS UNIT…   SETTINGS as printf(1) has it for %b; needs start_limit.sh
 #
 # The record is written last, so a run that is killed before it restarts the units again.
 restart_client() {
@@ -67,7 +67,7 @@ restart_client() {
       inactive | deactivating) grep -qsFx -- "$unit" "$pending" || continue ;;
     esac
     (umask 022 && printf '%s\n' "$unit" >>"$pending")
-    if systemctl restart -- "$unit"; then
+    if reset_and_start restart "$unit"; then
       # systemctl does not wait for a simple service, which may end at once.
       started=$(systemctl show -p ActiveState,InvocationID -- "$unit")
       sleep 3

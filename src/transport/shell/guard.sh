@@ -99,6 +99,8 @@ put_back() {
   done <"$guard/paths"
   systemctl daemon-reload || code=1
   [ "$enabled" != enabled ] || systemctl --quiet enable -- "$unit" || code=1
+  # The failed change may have used up the unit's start limit. This file runs alone, without start_limit.sh.
+  systemctl reset-failed -- "$unit" 2>/dev/null || true
   [ "$ran" != active ] || systemctl restart -- "$unit" || code=1
   return $code
 }

@@ -1,6 +1,6 @@
 # What systemctl(1) changes.
 
-# change_unit VERB UNIT
+# change_unit VERB UNIT   only saved plans of earlier releases have the verb reset-failed
 change_unit() {
   case $1 in
     start | restart)
@@ -16,9 +16,9 @@ change_unit() {
   systemctl --quiet "$1" -- "$2"
 }
 
-# start_unit VERB UNIT   says why it does not start
+# start_unit VERB UNIT   says why it does not start; needs start_limit.sh
 start_unit() {
-  if ! systemctl "$1" -- "$2"; then
+  if ! reset_and_start "$1" "$2"; then
     systemctl --no-pager --lines=0 status -- "$2" >&2 || true
     journalctl --no-pager -q -n 5 -o cat -u "$2" >&2 || true
     exit 1
