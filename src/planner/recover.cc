@@ -346,8 +346,7 @@ class RecoveryPlanning {
     }
     const std::vector<std::string> told = add_resets(ready);
     Step start = step("start", node, "start the new " + name_, "the other members need a cluster to join");
-    start.actions = {UnitAction{unit_of(database_), UnitVerb::reset_failed},
-                     UnitAction{unit_of(database_), UnitVerb::start}};
+    start.actions = {UnitAction{unit_of(database_), UnitVerb::start}};
     start.gates.push_back({node, DatabaseConnected{database_}, Duration{60000}});
     const std::string started = start.id;
     std::vector<std::string> before = ready;

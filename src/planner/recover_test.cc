@@ -145,7 +145,7 @@ TEST_F(RecoverTest, the_only_survivor_becomes_a_new_cluster) {
             "recreate: recreate OVN_Northbound at ssl:192.0.2.11:6643 with the rows of cluster " +
                 std::string(kCluster) +
                 " <- stop-n1\n"
-                "start: reset-failed ovn-ovsdb-server-nb.service, start ovn-ovsdb-server-nb.service"
+                "start: start ovn-ovsdb-server-nb.service"
                 " <- recreate\n");
   const Recovery recovery = plan();
   EXPECT_EQ(recovery.survivors, (std::vector<Survivor>{{"n1", 5, 120, 119}}));
@@ -160,7 +160,7 @@ TEST_F(RecoverTest, clients_are_told_while_no_server_runs) {
   facts_.set({"n1", AppctlLook{"ovn-northd", "status"}}, Seen{TextSeen{"Status: standby"}});
   facts_.set({"n1", AppctlLook{"ovn-controller", "connection-status"}}, Seen{TextSeen{"connected"}});
   EXPECT_NE(steps().find("reset-northd-n1: appctl ovn-northd nb-cluster-state-reset <- recreate\n"
-                         "start: reset-failed ovn-ovsdb-server-nb.service, start "
+                         "start: start "
                          "ovn-ovsdb-server-nb.service <- recreate reset-northd-n1\n"),
             std::string::npos)
       << steps();
@@ -202,15 +202,14 @@ class RecoverOfThree : public RecoverTest {
 };
 
 TEST_F(RecoverOfFive, the_longest_log_is_kept_and_the_other_put_aside_once_it_runs) {
-  EXPECT_EQ(
-      steps(),
-      "stop-n1: stop ovn-ovsdb-server-nb.service\n"
-      "stop-n4: stop ovn-ovsdb-server-nb.service\n"
-      "recreate: recreate OVN_Northbound at ssl:192.0.2.14:6643 with the rows of cluster " +
-          std::string(kCluster) +
-          " <- stop-n1 stop-n4\n"
-          "start: reset-failed ovn-ovsdb-server-nb.service, start ovn-ovsdb-server-nb.service <- recreate\n"
-          "retire-n1: move /var/lib/ovn/ovnnb_db.db to an archive directory <- start stop-n1\n");
+  EXPECT_EQ(steps(),
+            "stop-n1: stop ovn-ovsdb-server-nb.service\n"
+            "stop-n4: stop ovn-ovsdb-server-nb.service\n"
+            "recreate: recreate OVN_Northbound at ssl:192.0.2.14:6643 with the rows of cluster " +
+                std::string(kCluster) +
+                " <- stop-n1 stop-n4\n"
+                "start: start ovn-ovsdb-server-nb.service <- recreate\n"
+                "retire-n1: move /var/lib/ovn/ovnnb_db.db to an archive directory <- start stop-n1\n");
 }
 
 TEST_F(RecoverOfFive, a_later_term_goes_further_than_a_higher_index) {
@@ -350,15 +349,14 @@ TEST_F(RecoverOfThree, whose_servers_refuse_their_files_are_lost_though_their_lo
             (std::vector<std::string>{
                 "n1 (ssl:192.0.2.11:6643), whose server rejects its database file: record 41",
                 "n2 (ssl:192.0.2.12:6643), whose server rejects its database file: record 39"}));
-  EXPECT_EQ(
-      steps(),
-      "stop-n3: stop ovn-ovsdb-server-nb.service\n"
-      "recreate: recreate OVN_Northbound at ssl:192.0.2.13:6643 with the rows of cluster " +
-          std::string(kCluster) +
-          " <- stop-n3\n"
-          "start: reset-failed ovn-ovsdb-server-nb.service, start ovn-ovsdb-server-nb.service <- recreate\n"
-          "retire-n1: move /var/lib/ovn/ovnnb_db.db to an archive directory <- start\n"
-          "retire-n2: move /var/lib/ovn/ovnnb_db.db to an archive directory <- start\n");
+  EXPECT_EQ(steps(),
+            "stop-n3: stop ovn-ovsdb-server-nb.service\n"
+            "recreate: recreate OVN_Northbound at ssl:192.0.2.13:6643 with the rows of cluster " +
+                std::string(kCluster) +
+                " <- stop-n3\n"
+                "start: start ovn-ovsdb-server-nb.service <- recreate\n"
+                "retire-n1: move /var/lib/ovn/ovnnb_db.db to an archive directory <- start\n"
+                "retire-n2: move /var/lib/ovn/ovnnb_db.db to an archive directory <- start\n");
 }
 
 TEST_F(RecoverOfThree, one_whose_server_refuses_its_file_leaves_a_majority) {
@@ -423,7 +421,7 @@ TEST_F(RecoverOfFive, what_was_made_anew_is_started_and_the_rest_put_aside) {
   stopped(4);
   stopped(1);
   EXPECT_EQ(steps(),
-            "start: reset-failed ovn-ovsdb-server-nb.service, start ovn-ovsdb-server-nb.service\n"
+            "start: start ovn-ovsdb-server-nb.service\n"
             "retire-n1: move /var/lib/ovn/ovnnb_db.db to an archive directory <- start\n");
 }
 
@@ -434,7 +432,7 @@ TEST_F(RecoverOfFive, an_old_server_that_runs_again_is_stopped_and_its_file_put_
   runs(4, true);
   EXPECT_EQ(steps(),
             "stop-n1: stop ovn-ovsdb-server-nb.service\n"
-            "start: reset-failed ovn-ovsdb-server-nb.service, start ovn-ovsdb-server-nb.service <- stop-n1\n"
+            "start: start ovn-ovsdb-server-nb.service <- stop-n1\n"
             "retire-n1: move /var/lib/ovn/ovnnb_db.db to an archive directory <- start stop-n1\n");
 }
 
@@ -452,7 +450,7 @@ TEST_F(RecoverTest, a_new_cluster_whose_server_is_still_starting_is_waited_for) 
   holds(1, 1, 2, kNewCluster, {address_of(1)});
   replaced(1, kCluster);
   runs(1, false);
-  EXPECT_EQ(steps(), "start: reset-failed ovn-ovsdb-server-nb.service, start ovn-ovsdb-server-nb.service\n");
+  EXPECT_EQ(steps(), "start: start ovn-ovsdb-server-nb.service\n");
   runs(1, true);
   EXPECT_EQ(refusals(), "OVN_Northbound still has a majority, so there is nothing to recover");
 }

@@ -130,8 +130,6 @@ std::vector<Action> Daemon::run(const Change& change) const {
     return actions;
   }
   if (state == "masked") actions.push_back(UnitAction{unit, UnitVerb::unmask});
-  // A unit in the start limit refuses to start (systemd.unit(5), StartLimitBurst=).
-  if (state == "failed") actions.push_back(UnitAction{unit, UnitVerb::reset_failed});
   if (inactive)
     actions.push_back(UnitAction{unit, UnitVerb::start});
   else if (change.touches(arguments_path()))

@@ -486,10 +486,7 @@ class DatabaseMember : public Resource {
                                            std::string(schema_name(database_)) + " cluster");
     if (is_refused) step.why.push_back("ovsdb-server reports: " + file.refused);
     step.guards.push_back(guard(without(quorum_, file)));
-    step.actions = {UnitAction{daemon_.unit, UnitVerb::stop}};
-    // It may have been tried until systemd gave up (systemd.unit(5), StartLimitBurst=).
-    if (is_refused) step.actions.push_back(UnitAction{daemon_.unit, UnitVerb::reset_failed});
-    step.actions.push_back(RetireDatabase{database_});
+    step.actions = {UnitAction{daemon_.unit, UnitVerb::stop}, RetireDatabase{database_}};
     return step;
   }
 

@@ -138,13 +138,12 @@ TEST(Northd, what_boot_starts_is_enabled_and_started_without_touching_the_daemon
             "northd/n1:run (risk control-plane, pool northd)\n  start ovn-central.service\n");
 }
 
-TEST(Northd, a_failed_daemon_is_taken_out_of_the_start_limit) {
+TEST(Northd, a_failed_daemon_is_started) {
   Bench bench = as_wanted();
   bench.see("n1", kNorthd, in_state(running(), "failed"));
   EXPECT_TRUE(bench.verdict(kId).starts_with("ovn-northd.service: failed -> active\n")) << bench.verdict(kId);
   EXPECT_EQ(bench.steps(kId),
             "northd/n1:run (risk control-plane, pool northd)\n"
-            "  reset-failed ovn-northd.service\n"
             "  start ovn-northd.service\n"
             "  until ovn-northd active or standby on n1\n");
 }

@@ -448,7 +448,6 @@ TEST(DatabaseMember, whose_server_refuses_its_file_joins_anew_while_a_majority_i
   EXPECT_NE(steps.find("database/n3/nb:retire\n"
                        "  only if OVN_Northbound no longer lists server 0003\n"
                        "  stop ovn-ovsdb-server-nb.service\n"
-                       "  reset-failed ovn-ovsdb-server-nb.service\n"
                        "  move /var/lib/ovn/ovnnb_db.db to an archive directory\n"
                        "database/n3/nb:join"),
             std::string::npos)
