@@ -181,7 +181,7 @@ state() {
 }
 
 @test "rows that other software added or changed, a route to nobody, and a disabled router" {
-  router=$(api n2 GET routers | field routers.0.id)
+  router=$(api n2 GET 'routers?name=tenant' | field routers.0.id)
   api n2 PUT "routers/$router" '{"router": {"routes": [{"destination": "198.51.100.0/25", "nexthop": "10.9.0.250"}]}}'
   on n1 ovn-nbctl set Logical_Router_Port edge-web options:gateway_mtu=40 -- set Logical_Router edge options:lb_force_snat_ip=192.0.2.9 \
     -- lrp-add edge stray 02:00:00:00:0f:01 10.0.2.2/25 \
