@@ -91,7 +91,7 @@ secured() { network 10.0.0.0/20 "ports.\"$1\".security-groups = \"$2\"" "[securi
     sed -i "s/^ports\.\(\"[^\"]*\"\)\..*/&\nports.\1.name = \"vm{n}\"/" "$file"
     run -0 apply
     before=$(ovn-nbctl get Logical_Switch_Port vm1 _uuid)
-    sed -i 's/switches\.s\]/switches.t]/; s/one/two/; s/80/81/' "$file"
+    sed -i 's/switches\.s\]/switches.t]/; s/= "one"/= "two"/; s/groups\.one]/groups.two]/; s/tcp = 80/tcp = 81/' "$file"
     run -0 apply
     [ "$(ovn-nbctl get Logical_Switch_Port vm1 _uuid)" = "$before" ]
     run -0 kiln destroy --name shop
