@@ -169,10 +169,14 @@ base_index() (
 # Prints the URI from which the packages of a release are downloaded.
 mirror_for() { # RELEASE
   local mirror
+  if [ "$1" = noble ]; then
+    [ -n "${KILN_LAB_UBUNTU_MIRROR:-}" ] || die "noble needs Ubuntu's packages: set KILN_LAB_UBUNTU_MIRROR to an Ubuntu mirror"
+    echo "$KILN_LAB_UBUNTU_MIRROR"
+    return
+  fi
   # shellcheck disable=SC1091
   mirror=$(. /etc/os-release && debian_mirror "${VERSION_CODENAME:-sid}" /etc/apt) || return
   case $1 in
-    noble) ubuntu_mirror "$mirror" ;;
     sid) sid_mirror "$mirror" ;;
     *) echo "$mirror" ;;
   esac
@@ -236,11 +240,6 @@ Dir::Etc { sourcelist "$1/sources.list"; sourceparts "-"; preferences "-"; prefe
 Acquire::Languages "none";
 Acquire::Check-Valid-Until "false";
 EOF
-}
-
-# Ubuntu's packages, where Debian's come from: many mirrors have both.
-ubuntu_mirror() {
-  echo "${KILN_LAB_UBUNTU_MIRROR:-${1%/debian}/ubuntu}"
 }
 
 # Debian 12 has no package of Ubuntu's keys: they are taken from Ubuntu's own, which is known by its hash.

@@ -34,14 +34,7 @@ lab_setup() {
   lab up "$@" || { lab_collect setup_file; return 1; }
 }
 
-# After a `run` of the command that makes hosts of Ubuntu.
-ubuntu_is_up() {
-  # Labs have no way out: whoever built the bases before says whether there is a mirror.
-  if [ "$status" != 0 ] && grep -qs 'has no Ubuntu packages' "$root/build/lab/bases.log"; then
-    skip "Ubuntu's packages are not beside Debian's (KILN_LAB_UBUNTU_MIRROR)"
-  fi
-  [ "$status" = 0 ] || { echo "$output" >&2; false; }
-}
+needs_ubuntu() { [ -n "${KILN_LAB_UBUNTU_MIRROR:-}" ] || skip "KILN_LAB_UBUNTU_MIRROR is not set, so the lab has no Ubuntu packages"; }
 
 lab_named() {
   local file=${BATS_TEST_FILENAME##*/}

@@ -69,6 +69,15 @@ EOF
   [ "$(debian_mirror bookworm apt)" = "file:$PWD/debian" ]
 }
 
+@test "Ubuntu's mirror is the one in the variable, and is never guessed" {
+  debian_mirror() { touch asked; }
+  KILN_LAB_UBUNTU_MIRROR='' run -69 mirror_for noble
+  [[ $output == *"set KILN_LAB_UBUNTU_MIRROR"* ]]
+  KILN_LAB_UBUNTU_MIRROR=file:$PWD/ubuntu run -0 mirror_for noble
+  [ "$output" = "file:$PWD/ubuntu" ]
+  [ ! -e asked ]
+}
+
 @test "sid comes from the archive once the mirror has another OVN release, or none" {
   expired=yes repository archive Debian sid 26.03.1
   repository debian Debian sid 26.03.2

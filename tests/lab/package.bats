@@ -37,8 +37,8 @@ runs_on() {
 }
 
 @test "Ubuntu 24.04" {
-  run lab up --nodes 3 --release noble
-  ubuntu_is_up
+  needs_ubuntu
+  lab up --nodes 3 --release noble
   runs_on n3
 }
 

@@ -27,7 +27,7 @@ works_there() {
 }
 
 @test "Ubuntu 24.04" {
-  run lab up --nodes 2 --release noble
-  ubuntu_is_up
+  needs_ubuntu
+  lab up --nodes 2 --release noble
   works_there 24.03
 }
