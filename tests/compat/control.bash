@@ -10,3 +10,15 @@ control_machine() { # KILN WORK
   as_control=(unshare --uts --mount sh -ec 'hostname control; mount --bind "$0" /srv; cd /srv/site; exec "$@"' "$2"
     env -u CI -u XDG_STATE_HOME HOME=/srv/home /srv/kiln)
 }
+
+# Prints a script that gives a node the command and the unit of Incus, as far as kiln uses them.
+incus_stand_in() {
+  cat << 'SH'
+printf '%s\n' '#!/bin/sh' 'case $3 in get) cat /var/lib/incus-option ;; set) echo "${4#*=}" > /var/lib/incus-option ;; esac' > /usr/bin/incus
+chmod 755 /usr/bin/incus
+: > /var/lib/incus-option
+printf '[Service]\nExecStart=/bin/sh -c "test -e /run/incus-ends || exec sleep infinity"\n' > /etc/systemd/system/incus.service
+systemctl daemon-reload
+systemctl start incus.service
+SH
+}

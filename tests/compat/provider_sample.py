@@ -3,7 +3,8 @@
 
 usage: provider_sample.py create|check-objects|record-routes|check-routes DIRECTORY
 
-$PROVIDER is the server's address. Trying the routes replaces the sample's objects.
+$PROVIDER is the server's address. Trying the routes replaces the sample's objects. `create` binds a port in the
+sandbox that ovs-vsctl leads to.
 """
 
 import http.client
@@ -11,7 +12,9 @@ import json
 import os
 import pathlib
 import re
+import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from typing import Any
 
@@ -20,6 +23,7 @@ from interface_facts import Fact, collect, document_facts
 
 # In an order in which they can be deleted.
 COLLECTIONS = ("floatingips", "routers", "ports", "subnets", "networks", "security-group-rules", "security-groups")
+POOLS = "subnetpools"  # c8faa6a0 lacks them, and everything else in create_later_objects()
 NETWORKING, IDENTITY = 9696, 35357
 VARIABLE_PART = re.compile(r"kiln1\.[\w.-]+|[0-9a-f-]{32,36}")
 
@@ -34,6 +38,7 @@ class Provider:
     def __init__(self, token: str = "") -> None:
         self.token = token
         self.issued = ""
+        self.has_pools = False
         self.facts: list[Fact] = []
 
     def send(self, method: str, path: str, body: Any = None, port: int = NETWORKING, subject: str = "",
@@ -87,9 +92,60 @@ def create_objects(api: Provider) -> None:
     api.send("PUT", f"/v2.0/quotas/{project}", {"quota": {"port": 7}})
 
 
+def create_later_objects(api: Provider) -> None:
+    """A subnet from a pool, a router in a zone, a port forwarding, a DNS name and a virtual port."""
+    outside = next(key for key, network in api.by_id("networks").items() if network["name"] == "outside")
+    pool = api.create(POOLS, name="tenants", prefixes=["10.8.0.0/16"], default_prefixlen=24)
+    network = api.create("networks", name="pooled", dns_domain="pooled.test.")
+    subnet = api.create("subnets", network_id=network, subnetpool_id=pool, ip_version=4)
+    router = api.create("routers", name="zoned", availability_zone_hints=["east"],
+                        external_gateway_info={"network_id": outside})
+    api.send("PUT", f"/v2.0/routers/{router}/add_router_interface", {"subnet_id": subnet})
+    for route in ("add_extraroutes", "remove_extraroutes"):
+        api.send("PUT", f"/v2.0/routers/{router}/{route}",
+                 {"router": {"routes": [{"destination": "10.9.0.0/24", "nexthop": "10.8.0.9"}]}})
+    api.create("ports", name="virtual", network_id=network, fixed_ips=[{"ip_address": "10.8.0.100"}])
+    port = api.create("ports", name="parent", network_id=network, dns_name="parent",
+                      allowed_address_pairs=[{"ip_address": "10.8.0.100"}])
+    floating = api.create("floatingips", floating_network_id=outside)
+    api.send("POST", f"/v2.0/floatingips/{floating}/port_forwardings",
+             {"port_forwarding": {"internal_port_id": port, "internal_port": 22, "external_port": 2222}})
+
+
+def create_noted_ports(api: Provider) -> None:
+    """`bound` was in use when its address became an address pair, and `released` is no longer a virtual port."""
+    parent = next(port for port in api.by_id("ports").values() if port["name"] == "parent")
+    addresses = {"bound": "10.8.0.101", "released": "10.8.0.102"}
+    ids = {name: api.create("ports", name=name, network_id=parent["network_id"], fixed_ips=[{"ip_address": address}])
+           for name, address in addresses.items()}
+    subprocess.run(["ovs-vsctl", "add-port", "br-int", "bound", "--", "set", "Interface", "bound", "type=dummy",
+                    f"external_ids:iface-id={ids['bound']}"], check=True)
+    await_port(api, ids["bound"], "ACTIVE")
+    pairs = parent["allowed_address_pairs"] + [{"ip_address": address} for address in addresses.values()]
+    for listed in (pairs, pairs[:-1]):
+        api.send("PUT", f"/v2.0/ports/{parent['id']}", {"port": {"allowed_address_pairs": listed}})
+    subprocess.run(["ovs-vsctl", "del-port", "bound"], check=True)
+    await_port(api, ids["bound"], "DOWN")
+
+
+def await_port(api: Provider, port: str, status: str) -> None:
+    deadline = time.monotonic() + 60
+    while api.by_id("ports")[port]["status"] != status:
+        if time.monotonic() > deadline:
+            sys.exit(f"port {port} did not become {status}")
+        time.sleep(0.1)
+
+
+def forwardings(api: Provider) -> dict[str, Any]:
+    """The port forwardings by their paths."""
+    paths = [f"/v2.0/floatingips/{floating}/port_forwardings" for floating in api.by_id("floatingips")]
+    return {f"{path}/{item['id']}": item for path in paths for item in api.send("GET", path)["port_forwardings"]}
+
+
 def read_objects(api: Provider) -> dict[str, Any]:
     projects = api.send("GET", "/v3/projects", port=IDENTITY)["projects"]
-    return {name: api.by_id(name) for name in COLLECTIONS} | {
+    later = {POOLS: api.by_id(POOLS), "port_forwardings": forwardings(api)} if api.has_pools else {}
+    return {name: api.by_id(name) for name in COLLECTIONS} | later | {
         "quotas": api.send("GET", "/v2.0/quotas")["quotas"],
         "projects": {project["name"]: project["id"] for project in projects}}
 
@@ -120,7 +176,7 @@ def try_collection(api: Provider, collection: str, project: str) -> None:
                 api.send(method, f"{item}/tags")
         if collection == "routers":
             for port in api.by_id("ports").values():
-                if port["device_owner"] == "network:router_interface":
+                if (port["device_owner"], port["device_id"]) == ("network:router_interface", identifier):
                     api.send("PUT", f"{item}/remove_router_interface", {"port_id": port["id"]})
         api.send("DELETE", item)
         api.send("GET", item, refusal=404)
@@ -139,10 +195,23 @@ def try_identity(api: Provider, project: str) -> None:
         api.send(method, f"/v2.0/tokens/{access['token']['id']}", port=IDENTITY)
 
 
+def try_later_routes(api: Provider) -> None:
+    for path in forwardings(api):
+        api.send("GET", path)
+        api.send("PUT", path, {"port_forwarding": {"external_port": 2200}})
+        api.send("DELETE", path)
+        api.send("GET", path, refusal=404)
+    api.send("GET", "/v2.0/availability_zones")
+    user = api.send("GET", "/v3/auth/tokens", port=IDENTITY, subject=api.token)["token"]["user"]["id"]
+    api.send("GET", f"/v3/users/{user}/projects", port=IDENTITY)
+
+
 def route_facts(api: Provider) -> Iterator[Fact]:
     projects = read_objects(api)["projects"]
     project = projects["tenant"]
-    for collection in COLLECTIONS:
+    if api.has_pools:
+        try_later_routes(api)
+    for collection in (*COLLECTIONS, POOLS) if api.has_pools else COLLECTIONS:
         try_collection(api, collection, projects["admin"])
     quota = f"/v2.0/quotas/{project}"
     for path in ("/", "/v2.0/extensions", "/v2.0/agents", quota, f"{quota}/default", f"{quota}/details"):
@@ -150,6 +219,8 @@ def route_facts(api: Provider) -> Iterator[Fact]:
     api.send("DELETE", quota)
     try_identity(api, project)
     create_objects(api)
+    if api.has_pools:
+        create_later_objects(api)
     for port in (NETWORKING, IDENTITY):
         api.send("GET", "/healthz", port=port)
         for name, kind in re.findall(r"^# TYPE (\w+) (\w+)", api.send("GET", "/metrics", port=port), re.MULTILINE):
@@ -164,6 +235,10 @@ def create_sample(path: pathlib.Path) -> None:
     api.token, revoked = api.log_in(), api.log_in()
     api.send("DELETE", "/v3/auth/tokens", port=IDENTITY, subject=revoked)
     create_objects(api)
+    api.has_pools = f"/v2.0/{POOLS}" in json.loads(api.send("GET", "/openapi.json"))["paths"]
+    if api.has_pools:
+        create_later_objects(api)
+        create_noted_ports(api)
     path.write_text(json.dumps({"token": api.token, "revoked": revoked, "objects": read_objects(api)}, indent=1) + "\n")
 
 
@@ -174,6 +249,7 @@ def main(command: str, directory: pathlib.Path) -> list[str]:
         return []
     sample = json.loads((directory / "objects.json").read_text())
     api = Provider(sample["token"])
+    api.has_pools = POOLS in sample["objects"]
     if command == "check-objects":
         Provider(sample["revoked"]).send("GET", "/v2.0/networks", refusal=401)
         return list(differences(sample["objects"], read_objects(api)))

@@ -118,6 +118,48 @@ change() {
   record 6-delete
 }
 
+copy_from_node() { lab exec n1 -- tar -cC / "$@" | tar -xC "$samples/marks"; }
+
+# A unit that ends right after its restart leaves the list of pending units.
+record_client() {
+  local directory=etc/kiln/pki/client-incus
+  incus_stand_in | lab exec n1 -- sh -e
+  printf '\n[clients.incus]\ntype = "incus"\nnode = "n1"\n' >> kiln.toml
+  add_key switches.ls1.ports 'bare.addresses = ["02:00:00:00:01:0e"]'
+  add_key workloads 'bare = { node = "n1", port = "ls1/bare" }'
+  record 8-client
+  copy_from_node etc/kiln/{incus,pki/ca.pem} "$directory/loaded" etc/systemd/system/kiln-workload-bare.service
+  copy_from_node --dereference "$directory/cert.pem"
+  lab exec n1 -- sh -ec "touch /run/incus-ends; rm /$directory/loaded"
+  if kiln apply --auto-approve; then exit 1; fi
+  copy_from_node "$directory/restarting"
+  lab exec n1 -- sh -ec 'rm /run/incus-ends; systemctl start incus.service'
+  kiln apply --auto-approve
+}
+
+# The plug-in is called as netavark does it, with a network namespace in place of a container.
+record_container() {
+  add_key nodes.n1 'podman.networks = ["pods"]'
+  cat >> kiln.toml <<'TOML'
+
+[routers.edge]
+
+[switches.pods]
+subnet = ["10.6.0.0/24", "fd00:6::/64"]
+router = "edge"
+dns-domain = "pods.test"
+ports.web = { ip = ["10.6.0.11", "fd00:6::11"], mac = "02:00:00:00:06:11" }
+ports.off = { enabled = false }
+TOML
+  record 9-podman
+  lab exec n1 -- ip netns add container
+  printf '{"container_id":"%s","container_name":"web","network":{"name":"pods"},"network_options":{"interface_name":"eth0"}}\n' \
+    "$(sha256sum <<< web | cut -c1-64)" > "$samples/marks/netavark-request.json"
+  lab exec n1 -- /usr/local/libexec/netavark/kiln setup /run/netns/container \
+    < "$samples/marks/netavark-request.json" | cat > "$samples/marks/netavark-answer.json"
+  copy_from_node etc/kiln/podman etc/containers/networks run/kiln/containers
+}
+
 # Copies the marks and files of the features that c310742 lacks, while a workload is moving.
 record_marks() {
   local pid
@@ -128,8 +170,12 @@ record_marks() {
   printf '\n[provider]\nnodes = ["n1"]\nusers.admin = { role = "admin", password = { env = "PROVIDER_PASSWORD" } }\n' >> kiln.toml
   record 7-provider
   mkdir "$samples/marks"
+  if [[ $(kiln vif --help) == *netavark* ]]; then
+    record_client
+    record_container
+  fi
   cp kiln.toml "$samples/marks"
-  lab exec n1 -- tar -cC / etc/kiln/{provider-user,provider/{kiln.toml,networks.json}} | tar -xC "$samples/marks"
+  copy_from_node etc/kiln/{provider-user,provider/{kiln.toml,networks.json}}
   lab exec n1 -- ovsdb-client backup | cat > "$samples/marks/Open_vSwitch.db"
   sed -i 's/^b = { node = "n2"/b = { node = "n1"/' kiln.toml
   "${as_control[@]}" apply --auto-approve &

@@ -152,4 +152,5 @@ fi
 cp "$tree/examples/everything.toml" "$samples"
 mkdir "$samples/examples"
 find "$tree/examples" -maxdepth 1 -name '*.toml' ! -name everything.toml -exec cp -t "$samples/examples" {} +
+[ ! -d "$tree/examples/company" ] || cp -r "$tree/examples/company" "$samples/examples"
 cp -r kiln.toml networks pki ../plans/* ../home/.local/state/kiln/sample/journal.jsonl "$samples"
