@@ -21,16 +21,20 @@ JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int
               type(None): "null"}
 USAGE_ERROR = 64
 # Fields whose values programs compare with fixed words.
-ENUMERATED_FIELDS = {"check", "class", "outcome", "result", "served", "verdict"}
+ENUMERATED_FIELDS = {"check", "class", "outcome", "ran_on", "result", "served", "verdict"}
+ENUMERATED_PATHS = {"ports ports[].state", "plan access[].effect", "trace protocol"}
+ENUMERATED_LABELS = ENUMERATED_FIELDS | {"source", "state"}
 # The fields of these objects depend on their `type`. plan.schema.json has them, generated from the code.
 TYPED_OBJECTS = ("steps[].actions[]", "steps[].gates[]", "steps[].guards[]")
-# The keys of these objects are data: node names, paths and step ids.
-MAPS = ("applied", "change_origins", "digests", "origins", "rows")
+# The keys of these objects are data: node names, addresses, paths and step ids.
+MAPS = ("address_owners", "applied", "change_origins", "digests", "origins", "rows")
+OUTPUT_DIRECTORIES = ("tests/golden/outputs", "tests/compat/outputs")
 
 FILES = {
     "valid.toml": '[cluster]\nname = "edge"\n[ca]\npassphrase = { env = "P" }\n[nodes.n1]\naddress = "192.0.2.11"\n',
     "invalid.toml": '[cluster]\nname = "edge"\nnames = 1\n[nodes.n1]\naddress = "192.0.2.11"\n'
                     '[nodes.n2]\naddress = "192.0.2.11"\n',
+    "port.toml": '[cluster]\nname = "edge"\n[switches.web]\nsubnet = "10.0.1.0/24"\nports.web1 = {}\n',
     "untidy.toml": '[cluster]\nname="edge"\n',
 }
 # Command lines whose exit code is a fact, and the name of their JSON output if they have one.
@@ -41,6 +45,7 @@ RUNS = {
     "fmt --check untidy.toml": "", "show valid.toml": "",
     "validate invalid.toml --diagnostics=json": "validate", "validate missing.toml --diagnostics=json": "validate",
     "plan invalid.toml --json": "error", "plan missing.toml --json": "error",
+    "ports port.toml --local --json": "ports", "vif netavark info": "netavark-info", "vif netavark create": "netavark-error",
 }
 
 
@@ -99,11 +104,21 @@ def run_facts(kiln: Binary) -> Iterator[Fact]:
             yield from document_facts(output, json.loads(done.stdout))
 
 
+def inventory_facts(kiln: Binary) -> Iterator[Fact]:
+    """The formats of `kiln ports` in which kiln chooses the names."""
+    def listing(form: str) -> str:
+        return kiln.run("ports", "port.toml", "--local", "--format", form).stdout
+    for position, column in enumerate(listing("csv").partition("\n")[0].split(","), 1):
+        yield f"csv-column ports {column}", str(position)
+    for variable in re.findall(r" (\w+)=", listing("ansible")):
+        yield f"ansible-variable ports {variable}", ""
+
+
 def document_facts(output: str, value: Any, path: str = "") -> Iterator[Fact]:
     """The type of every value in one JSON document."""
     if path:
         yield f"json {output} {path}", JSON_TYPES[type(value)]
-    if isinstance(value, str) and path.rpartition(".")[2] in ENUMERATED_FIELDS:
+    if isinstance(value, str) and (path.rpartition(".")[2] in ENUMERATED_FIELDS or f"{output} {path}" in ENUMERATED_PATHS):
         yield f"json-value {output} {path}", value
     if isinstance(value, list):
         for item in value:
@@ -114,13 +129,13 @@ def document_facts(output: str, value: Any, path: str = "") -> Iterator[Fact]:
 
 
 def output_facts(directory: pathlib.Path) -> Iterator[Fact]:
-    """NAME.json holds one or more documents of the output NAME, and *.prom holds metrics."""
+    """NAME.json and NAME.CASE.json hold one or more documents of the output NAME, and *.prom holds metrics."""
     decoder = json.JSONDecoder()
     for path in directory.glob("*.json"):
         text = path.read_text().strip()
         while text:
             document, end = decoder.raw_decode(text)
-            yield from document_facts(path.stem, document)
+            yield from document_facts(path.name.partition(".")[0], document)
             text = text[end:].lstrip()
     for path in directory.glob("*.prom"):
         text = path.read_text()
@@ -128,7 +143,7 @@ def output_facts(directory: pathlib.Path) -> Iterator[Fact]:
             yield f"metric {name}", kind
         for name, labels in re.findall(r"^(\w+)\{(.*)\} ", text, re.MULTILINE):
             for label, value in re.findall(r'(\w+)="([^"]*)"', labels):
-                yield f"metric-label {name} {label}", value if label in ENUMERATED_FIELDS else ""
+                yield f"metric-label {name} {label}", value if label in ENUMERATED_LABELS else ""
 
 
 def schema_facts(kind: str, prefix: str, root: Any, schema: Any, path: str = "") -> Iterator[Fact]:
@@ -161,12 +176,15 @@ def source_facts(root: pathlib.Path) -> Iterator[Fact]:
         yield f"exit-code {name}", code
     for slug in re.findall(r"^## (\S+)$", (root / "docs/reference/messages.md").read_text(), re.MULTILINE):
         yield f"slug {slug}", ""
+    for check in re.findall(r"^\| `([a-z-]+)` \|", (root / "docs/reference/doctor.md").read_text(), re.MULTILINE):
+        yield "json-value doctor checks[].check", check
     for path in (root / "schemas").glob("*.schema.json"):
         if (name := path.name.partition(".")[0]) != "kiln":
             schema = json.loads(path.read_text())
             # An output may come to have a field always. It may not stop having one.
             yield from (fact for fact in schema_facts("schema", f"{name} ", schema, schema) if fact[1] != "optional")
-    yield from output_facts(root / "tests/golden/outputs")
+    for directory in OUTPUT_DIRECTORIES:
+        yield from output_facts(root / directory)
 
 
 def binary_facts(path: pathlib.Path, released: Facts) -> Iterator[Fact]:
@@ -174,6 +192,7 @@ def binary_facts(path: pathlib.Path, released: Facts) -> Iterator[Fact]:
         kiln = Binary(path, pathlib.Path(directory))
         yield from command_facts(kiln, released)
         yield from run_facts(kiln)
+        yield from inventory_facts(kiln)
         schema = json.loads(kiln.run("schema").stdout)
         yield from schema_facts("toml", "", schema, schema)
 

@@ -26,6 +26,12 @@ IN_FILES = [
     ("tests/golden/outputs/metrics.prom", r"kiln_node_up gauge", "kiln_node_up counter", ["metric kiln_node_up"]),
     ("tests/golden/outputs/metrics.prom", r"(kiln_raft_leader.*)database=", r"\1db=",
      ["metric-label kiln_raft_leader database"]),
+    ("tests/golden/outputs/doctor-metrics.prom", r'state="unbound"', 'state="free"',
+     ["metric-label kiln_doctor_gateways state"]),
+    ("tests/compat/outputs/apply.rollback.json", r'"kept"', '"left"',
+     ["json apply rollback.kept", "json apply rollback.kept[]"]),
+    ("tests/compat/outputs/ports.json", r'"disabled"', '"off"', ["json-value ports ports[].state"]),
+    ("docs/reference/doctor.md", r"\| `tunnels` \|", "| `overlay` |", ["json-value doctor checks[].check"]),
     ("schemas/plan.schema.json", r'"server_id"', '"sid"', ["schema plan steps[].actions[]<kick-member>.server_id"]),
     ("schemas/event.schema.json", r'"heartbeat"', '"tick"', ["schema-value event event"]),
 ]
@@ -37,6 +43,7 @@ IN_BINARY = [
     ("'init --help'", 'kiln "$@" | sed "s/--force /--force WHEN /"', ["flag init --force"]),
     ("'ca --help'", 'kiln "$@" | sed "s/|rotate//"', ["command ca rotate"]),
     ("*--graph=dot*", "exit 64", ["flag-value plan --graph"]),
+    ("'ports '*' csv'", 'kiln "$@" | sed "1s/port,name/name,port/"', ["csv-column ports port", "csv-column ports name"]),
     ("'validate missing.toml'", "exit 1", ["exit-code of `kiln validate missing.toml`"]),
     ("'plan '*' --json'", 'kiln "$@" | sed "s/exit_code/code/"; exit 3', ["json error exit_code"]),
     ("schema", f"kiln schema | {shlex.quote(sys.executable)} -c " + shlex.quote("""
@@ -55,10 +62,10 @@ json.dump(schema, sys.stdout)
 
 
 def plant(source, kiln, root):
-    for directory in ("schemas", "tests/golden/outputs"):
+    for directory in ("schemas", "tests/golden/outputs", "tests/compat/outputs"):
         shutil.copytree(source / directory, root / directory)
-    for name in ("src/cli/exit_code.h", "docs/reference/messages.md"):
-        (root / name).parent.mkdir(parents=True)
+    for name in ("src/cli/exit_code.h", "docs/reference/messages.md", "docs/reference/doctor.md"):
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(source / name, root / name)
     for name, pattern, replacement, _ in IN_FILES:
         (root / name).write_text(re.sub(pattern, replacement, before := (root / name).read_text()))

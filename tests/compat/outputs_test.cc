@@ -17,9 +17,11 @@
 #include "render/json_text.h"
 #include "render/logs.h"
 #include "render/plan_json.h"
+#include "render/port_list.h"
 #include "render/report_json.h"
 #include "render/stale.h"
 #include "render/status_json.h"
+#include "render/test_json.h"
 #include "render/watch.h"
 
 // Renders every output for programs that needs hosts into tests/golden/outputs, where interface.py reads its
@@ -39,6 +41,11 @@ void expect_output(const std::string& name, const std::vector<json>& documents) 
   std::string text;
   for (const json& document : documents) text += render::json_text(document);
   render::expect_golden("outputs/" + name + ".json", text);
+}
+
+/// As expect_output(), in tests/compat/outputs. The name is OUTPUT or OUTPUT.CASE.
+void expect_further_output(const std::string& name, const std::vector<json>& documents) {
+  expect_output("../../compat/outputs/" + name, documents);
 }
 
 Plan full_plan() {
@@ -126,6 +133,92 @@ StepReport step_that_is(StepStatus status) {
 
 TEST(Outputs, plan) {
   expect_output("plan", {render::plan_json(full_plan(), {1, {"n1"}})});
+}
+
+/// A check with each kind of evidence.
+std::vector<StepReport> failed_checks() {
+  std::vector<StepReport> checks;
+  for (const Evidence evidence : {Evidence::none, Evidence::hosts, Evidence::sandbox}) {
+    checks.push_back(step_that_is(StepStatus::failed));
+    checks.back().evidence = evidence;
+  }
+  return checks;
+}
+
+TEST(Outputs, plan_with_access_and_broken_checks) {
+  Plan plan;
+  const Span in_module{SourceFile("tenant.toml", "t01", nullptr), 1, 1, 1, 2};
+  plan.access = {{AccessChange::Effect::opens, "", "", {""}, {""}, in_module, {kId}},
+                 {AccessChange::Effect::closes, "", "", {}, {}, {}, {}}};
+  plan.address_owners["10.0.1.0/24"] = {{""}, ""};
+  expect_further_output("plan.checks",
+                        {render::plan_json(plan, {1, {}}), render::broken_checks_json(failed_checks()),
+                         render::broken_checks_json(fail(ErrorCode::failed, "no OVN"))});
+}
+
+TEST(Outputs, apply_with_rollback) {
+  Report restored;
+  restored.checks = failed_checks();
+  restored.rollback = {.restored = true, .error = "", .kept = {""}, .checks = failed_checks()};
+  Report failed;
+  failed.rollback = {.restored = false, .error = "no route to host", .kept = {}, .checks = {}};
+  expect_further_output("apply.rollback",
+                        {render::report_json(restored, Duration{}), render::report_json(failed, Duration{})});
+}
+
+TEST(Outputs, verify_with_evidence) {
+  expect_further_output("verify.evidence", {render::checks_json(failed_checks())});
+}
+
+TEST(Outputs, history_with_rollback) {
+  render::History history;
+  history.runs.resize(2);
+  for (engine::PastRun& run : history.runs) run.end = engine::PastEnd();
+  history.runs[0].failed_checks.emplace_back();
+  history.runs[1].command = "apply" + std::string(engine::kRollbackSuffix);
+  expect_further_output("history.rollback", {render::history_json(history)});
+}
+
+TEST(Outputs, status_with_warnings) {
+  survey::Status status;
+  status.networks.warnings = {kTrouble};
+  expect_further_output("status.warnings", {json{{"warnings", render::status_json(status).at("warnings")}}});
+}
+
+TEST(Outputs, ports) {
+  using enum survey::PortState;
+  std::vector<survey::ListedPort> ports;
+  for (const auto state : {unknown, pending, disabled, down, up}) ports.emplace_back().state = state;
+  survey::ListedPort& full = ports.back();
+  full.mac = full.dns_name = full.node = "x";
+  full.ips = full.groups = full.floating_ips = {""};
+  expect_further_output("ports", {json::parse(render::ports_json("", ports))});
+}
+
+TEST(Outputs, trace) {
+  using enum checks::Verdict;
+  std::vector<json> documents;
+  for (const auto verdict : {deny, partial, unknown}) {
+    checks::ProbeResult result;
+    result.outcome.verdict = verdict;
+    if (verdict == partial) result.probe.via = checks::Via();
+    documents.push_back(render::trace_json(result));
+  }
+  const checks::Hop unmanaged;
+  checks::Hop managed;
+  managed.place = {SourceFile("tenant.toml", "t01", nullptr), 1, 1, 1, 2};
+  for (const auto protocol : {checks::Protocol::tcp, checks::Protocol::udp}) {
+    checks::ProbeResult result;
+    result.probe.service.protocol = protocol;
+    result.probe.via = checks::Via();
+    result.outcome.verdict = allow;
+    result.outcome.receiver = "x";
+    result.outcome.path = {.request = {managed, unmanaged},
+                           .reply = {managed, unmanaged},
+                           .decided_by = protocol == checks::Protocol::tcp ? managed : unmanaged};
+    documents.push_back(render::trace_json(result));
+  }
+  expect_further_output("trace", documents);
 }
 
 TEST(Outputs, stale_plan) {
