@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <string>
 #include <utility>
 #include <variant>
@@ -10,21 +11,33 @@
 
 #include "base/time_span.h"
 #include "catalog/catalog.h"
+#include "cli/netavark.h"
 #include "cli/world_for_test.h"
 #include "compat/samples.h"
 #include "config/load.h"
+#include "engine/checking/check_record.h"
+#include "engine/checking/rollback.h"
 #include "engine/observation/global_keys.h"
 #include "engine/watch.h"
 #include "health/probes.h"
 #include "model/lease.h"
 #include "model/run_record.h"
 #include "ovsdb/standalone.h"
+#include "pki/digest.h"
 #include "planner/planner.h"
+#include "planner/rolled_out.h"
+#include "planner/undo_record.h"
 #include "resources/bgp/bgp.h"
+#include "resources/clients/clients.h"
+#include "resources/context.h"
 #include "resources/host/mark.h"
+#include "resources/kinds.h"
 #include "resources/nb/deployment.h"
 #include "resources/nb/roster.h"
 #include "resources/ovs/port_move.h"
+#include "resources/ovs/workload_unit.h"
+#include "resources/podman/network_files.h"
+#include "resources/provider/published_settings.h"
 #include "resources/resources.h"
 
 // The marks and records that each release left in the northbound database and on its node are understood. The
@@ -35,6 +48,7 @@ namespace {
 
 using ::testing::Contains;
 using ::testing::ElementsAre;
+using ::testing::HasSubstr;
 using ::testing::IsSupersetOf;
 using ::testing::Pair;
 using ::testing::UnorderedElementsAre;
@@ -201,8 +215,101 @@ TEST(WatcherKey, keeps_its_watcher_in_charge_during_the_term) {
   EXPECT_EQ(*in_charge, "root@control:/srv/site/kiln.toml");
 }
 
-/// The samples in marks/, which c8faa6a0 left on n1 while workload b was moving there.
-class HostMarks : public ::testing::Test {
+// c8faa6a0 wrote none of the following records.
+
+/// A key of NB_Global in the sample of an external database.
+std::string external_key(const std::string& database, const char* key) {
+  ovsdb::Standalone file = ovsdb::read_standalone(sample_text("be525148", database)).value();
+  const ovsdb::Row& global = file.rows.at("NB_Global").begin()->second;
+  return ovsdb::column(global, "external_ids")
+      .at(configuration_of("be525148/checks").key_scope().stored(key))
+      .value_or("");
+}
+
+TEST(RunRecords, have_the_results_of_checks_and_the_version_of_the_defaults) {
+  const std::vector<RunRecord> runs = read_run_records(external_key("checks/rolled-back.db", kRunsKey));
+  std::vector<std::string> results;
+  results.reserve(runs.size());
+  for (const RunRecord& run : runs)
+    results.push_back(run.result + (run.applied_everything() ? " in full" : ""));
+  EXPECT_THAT(results, ElementsAre("rolled-back", "check-failed in full", "complete in full"));
+  EXPECT_EQ(applied_defaults(runs), 2);
+}
+
+TEST(CheckRecordFormat1, has_the_result_of_each_configured_check) {
+  using State = engine::CheckRecord::Entry::State;
+  const RunInput desired = configuration_of("be525148/checks");
+  const auto record = engine::CheckRecord::read(external_key("checks/failed.db", kChecksKey));
+  ASSERT_EQ(record.checks.size(), 2U);
+  EXPECT_EQ(record.checks.at(engine::digest_of_check(desired.checks.at(1))).state, State::passed);
+  const auto& failed = record.checks.at(engine::digest_of_check(desired.checks.at(0)));
+  EXPECT_EQ(failed.state, State::failed);
+  EXPECT_TRUE(read_utc(failed.since));
+  EXPECT_THAT(failed.title, HasSubstr("a/web reaches a/db on tcp/5432"));
+  EXPECT_THAT(failed.why, HasSubstr("dropped by unmanaged ACL"));
+}
+
+TEST(CheckRecordFormat1, knows_a_ping_between_workloads) {
+  EXPECT_THAT(engine::CheckRecord::read(global_key("be525148", kChecksKey)).checks,
+              ElementsAre(Pair(engine::digest_of_check(configuration_of("be525148").checks.at(0)),
+                               engine::CheckRecord::Entry{engine::CheckRecord::Entry::State::passed})));
+}
+
+/// tests/sandbox/compat.bats carries out the rollback.
+TEST(UndoRecordFormat1, is_read_whole) {
+  const auto record = planner::UndoRecord::read(external_key("checks/unverified.db", kUndoKey));
+  ASSERT_TRUE(record) << record.error().text();
+  EXPECT_TRUE(read_utc(record->at));
+  EXPECT_EQ(record->defaults_version, 2);
+  EXPECT_EQ(record->passed.size(), 2U);
+  ASSERT_EQ(record->runs.size(), 1U);
+  std::vector<std::string> edits;
+  for (const planner::RowEdit& edit : record->runs.front())
+    edits.push_back(edit.table + (edit.before ? " before" : "") + (edit.after ? " after" : ""));
+  EXPECT_THAT(edits, UnorderedElementsAre("DNS before after", "Logical_Switch before after",
+                                          "Logical_Switch_Port before", "Logical_Switch_Port before after",
+                                          "Logical_Switch_Port after", "NB_Global before after"));
+}
+
+TEST(RolledBackFormat1, names_the_commit_that_was_applied_before_the_rollback) {
+  const std::string commit = external_key("checks/unverified.db", resources::kCommitKey);
+  ASSERT_EQ(commit.size(), 12U);
+  EXPECT_EQ(engine::rolled_back_commit(external_key("checks/rolled-back.db", kRolledBackKey)), commit);
+}
+
+/// The digests of today's configuration reader must be the stored ones.
+TEST(RolledOutFormat2, tells_a_repair_from_a_rollout) {
+  const Facts facts = northbound_of("be525148");
+  const auto is_repair = [&](const std::string& added) {
+    cli::FakeFiles files;
+    files.files["kiln.toml"] = sample_text("be525148", "kiln.toml") + added;
+    files.files["kiln.toml"].erase(0, files.files["kiln.toml"].find('\n'));  // the include
+    files.files["kiln.toml"] += sample_text("be525148", "networks/ls1.toml");
+    const RunInput desired(config::load("kiln.toml", files).desired.value());
+    Change change;
+    change.host = "n1";
+    return planner::restores_applied_values(change, Plan(), resources::Context(desired, kOneCentral, facts));
+  };
+  EXPECT_TRUE(is_repair(""));
+  EXPECT_TRUE(is_repair("[nodes.n2]\naddress = \"192.0.2.12\"\nservices = []\n"));  // by the digest of n1
+  EXPECT_FALSE(is_repair("[central]\ninactivity-probe-ms = 45000\n"));
+}
+
+TEST(ProviderSettingsFormat1, are_read_whole) {
+  const ovsdb::Standalone file =
+      ovsdb::read_standalone(sample_text("be525148", "external/OVN_Northbound.db")).value();
+  const ovsdb::Row& row = file.rows.at("DNS").at(resources::PublishedSettings::row_uuid());
+  const auto stored =
+      nlohmann::json::parse(ovsdb::column(row, "external_ids").at("kiln-api-settings").value_or(""));
+  const auto settings = resources::PublishedSettings::read(&row).value_or(resources::PublishedSettings());
+  ASSERT_NE(settings.text, "");
+  EXPECT_EQ(nlohmann::json::parse(settings.text), stored.at("settings"));
+  EXPECT_EQ(settings.compat(), "neutron");
+  EXPECT_TRUE(settings.is_from_server);
+}
+
+/// The samples in marks/, which a release left on n1 while workload b was moving there.
+class HostMarks : public ::testing::TestWithParam<std::string> {
  protected:
   HostMarks() {
     for (const Probe& probe : health::all_probes(desired_)) {
@@ -212,12 +319,17 @@ class HostMarks : public ::testing::Test {
       else
         facts_.set(probe, Absent{});
     }
-    FileSeen mark;
-    mark.content = text_of("etc/kiln/provider-user");
-    facts_.set({"n1", FileLook{"/etc/kiln/provider-user"}}, Seen(mark));
+    add_file("/etc/kiln/provider-user");
   }
 
-  static std::string text_of(const std::string& name) { return sample_text("c8faa6a0", "marks/" + name); }
+  static std::string text_of(const std::string& name) { return sample_text(GetParam(), "marks/" + name); }
+
+  /// n1 has the sample with this path.
+  void add_file(const std::string& path) {
+    FileSeen file;
+    file.content = text_of(path.substr(1));
+    facts_.set({"n1", FileLook{path}}, Seen(file));
+  }
 
   /// "RESOURCE VERB" for each resource, and "RESOURCE ATTRIBUTE was VALUE" for each value that would change.
   std::vector<std::string> changes() const {
@@ -233,11 +345,11 @@ class HostMarks : public ::testing::Test {
     return lines;
   }
 
-  RunInput desired_{configuration_of("c8faa6a0/marks")};
+  RunInput desired_{configuration_of(GetParam() + "/marks")};
   Facts facts_;
 };
 
-TEST_F(HostMarks, options_and_mappings_that_leave_the_configuration_are_removed) {
+TEST_P(HostMarks, options_and_mappings_that_leave_the_configuration_are_removed) {
   EXPECT_THAT(changes(), Contains("chassis-options/n1 " + std::string(to_string(Verb::none))));
   desired_.nodes.at("n1").controller_options.clear();
   desired_.nodes.at("n1").bridges.at("br-phys").physnet.clear();
@@ -247,12 +359,12 @@ TEST_F(HostMarks, options_and_mappings_that_leave_the_configuration_are_removed)
                             "chassis-options/n1 external_ids:ovn-monitor-all was true"}));
 }
 
-TEST_F(HostMarks, a_workload_keeps_its_link_type) {
+TEST_P(HostMarks, a_workload_keeps_its_link_type) {
   desired_.workloads.at("a").type = desired_.workloads.at("b").type;
   EXPECT_THAT(changes(), Contains("workload/a type was internal"));
 }
 
-TEST_F(HostMarks, an_interrupted_move_is_recognised) {
+TEST_P(HostMarks, an_interrupted_move_is_recognised) {
   const resources::Context context(desired_, kOneCentral, facts_);
   const resources::PortMove move(context, desired_.workloads.at("b"),
                                  *desired_.find(catalog::logical_switch_port(), "ls1/b"), "");
@@ -260,15 +372,105 @@ TEST_F(HostMarks, an_interrupted_move_is_recognised) {
   EXPECT_THAT(move.requested(), UnorderedElementsAre("n1", "n2"));
 }
 
-TEST_F(HostMarks, the_user_is_deleted_with_the_provider) {
+TEST_P(HostMarks, the_user_is_deleted_with_the_provider) {
   desired_.provider = {};
   EXPECT_THAT(changes(), Contains("provider-user/n1 " + std::string(to_string(Verb::remove))));
 }
 
-TEST_F(HostMarks, the_configuration_of_the_provider_is_valid) {
+TEST_P(HostMarks, the_configuration_of_the_provider_is_valid) {
   const cli::Ran ran = cli::run_with({"validate"}, {{"kiln.toml", text_of("etc/kiln/provider/kiln.toml")}});
   EXPECT_EQ(ran.code, cli::ExitCode::done) << ran.err;
 }
+
+INSTANTIATE_TEST_SUITE_P(Releases, HostMarks, ::testing::Values("c8faa6a0", "be525148"));
+
+/// The files of clients, containers and workloads without an address, which c8faa6a0 lacks.
+class GuestMarks : public HostMarks {
+ protected:
+  /// What the plug-in answers to the recorded request, followed by the script that it runs.
+  static std::pair<std::string, std::string> call_plugin(const char* verb) {
+    cli::FakeFiles files;
+    files.files["/etc/kiln/podman/pods.json"] = text_of("etc/kiln/podman/pods.json");
+    std::string script;
+    const Result<std::string> answer = cli::answer_netavark(
+        {verb, "/run/netns/container"}, {.files = &files,
+                                         .is_root = true,
+                                         .read_input = [] { return text_of("netavark-request.json"); },
+                                         .run =
+                                             [&](const std::string& text) {
+                                               script = text;
+                                               return Result<std::string>("");
+                                             },
+                                         .warn = [](const std::string& text) { ADD_FAILURE() << text; }});
+    EXPECT_TRUE(answer) << answer.error().text();
+    return {answer.value_or(""), script};
+  }
+};
+
+TEST_P(GuestMarks, a_client_has_loaded_its_certificate_and_addresses) {
+  add_file("/etc/kiln/pki/client-incus/cert.pem");
+  EXPECT_TRUE(resources::has_outdated_client(desired_, facts_, "n1"));
+  add_file("/etc/kiln/pki/client-incus/loaded");
+  EXPECT_FALSE(resources::has_outdated_client(desired_, facts_, "n1"));
+  EXPECT_THAT(resources::loaded_by_client(facts_, "n1", "incus"),
+              IsSupersetOf(std::map<std::string, std::string>{
+                  {"northbound", "ssl:10.252.0.11:6641"},
+                  {"southbound", "ssl:10.252.0.11:6642"},
+                  {"trusted-ca", pki::sha256(text_of("etc/kiln/pki/ca.pem"))},
+                  {"type", "incus"},
+                  {"units", "incus.service"}}));
+}
+
+TEST_P(GuestMarks, the_links_of_incus_are_deleted_with_its_client) {
+  add_file("/etc/kiln/incus");
+  desired_.clients.clear();
+  EXPECT_THAT(changes(), Contains("incus/n1 " + std::string(to_string(Verb::remove))));
+}
+
+TEST_P(GuestMarks, a_workload_without_an_address_follows_its_port) {
+  resources::WorkloadUnit unit;
+  unit.spec = desired_.workloads.at("bare");
+  unit.spec.has_default_ips = true;
+  unit.spec.set_ips({"10.1.0.14/24"});
+  const std::string stored = text_of("etc/systemd/system/kiln-workload-bare.service");
+  EXPECT_EQ(resources::read_workload_unit(stored).mac, "02:00:00:00:01:0e");
+  unit.keep_defaults_of(stored);
+  EXPECT_THAT(unit.spec.ips(), ElementsAre("10.1.0.14/24"));
+}
+
+TEST_P(GuestMarks, the_plugin_reads_the_ports_of_a_podman_network) {
+  const auto ports = resources::read_ports_file(text_of("etc/kiln/podman/pods.json"));
+  ASSERT_TRUE(ports) << ports.error().text();
+  EXPECT_THAT(ports->at("off").refusal, HasSubstr("enabled = false"));
+  const auto [answer, script] = call_plugin("setup");
+  for (const auto& difference : nlohmann::json::diff(nlohmann::json::parse(text_of("netavark-answer.json")),
+                                                     nlohmann::json::parse(answer)))
+    EXPECT_EQ(difference.at("op"), "add") << difference;
+  for (const char* part : {"pods-web", "0.0.0.0/0 via 10.6.0.1", "::/0 via fd00:6::1"})
+    EXPECT_THAT(script, HasSubstr(part));
+  EXPECT_EQ(ports->at("web").mtu, 1400);
+}
+
+TEST_P(GuestMarks, the_plugin_disconnects_a_running_container) {
+  const std::string record = sample_names(GetParam(), "marks/run/kiln/containers/*").at(0);
+  EXPECT_THAT(call_plugin("teardown").second, HasSubstr(record.substr(record.rfind('/') + 1)));
+}
+
+TEST_P(GuestMarks, a_podman_network_stays_while_a_container_uses_it) {
+  const TextSeen files{"digest 644 no /etc/kiln/podman/pods.json"};
+  for (const Probe& probe : resources::marks_of_podman("n1"))
+    if (std::holds_alternative<DigestsLook>(probe.look)) facts_.set(probe, Seen(files));
+  desired_.nodes.at("n1").podman.networks.clear();
+  resources::Resources podman;
+  resources::make_podman(resources::Context(desired_, kOneCentral, facts_), podman);
+  ASSERT_EQ(podman.size(), 1U);
+  cli::FixedRandom random;
+  const auto steps = podman.front()->steps(Change(), facts_, random);
+  ASSERT_FALSE(steps);
+  EXPECT_THAT(steps.error().why, HasSubstr("uses port pods-web of network pods"));
+}
+
+INSTANTIATE_TEST_SUITE_P(Releases, GuestMarks, ::testing::Values("be525148"));
 
 }  // namespace
 }  // namespace kiln::compat::deployment_records_test

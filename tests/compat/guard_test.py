@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Today's guard.sh rolls back, or disarms, the guard that a killed run of c310742 left on its node.
+"""Today's guard.sh rolls back, or disarms, the guard that a killed run of a release left on its node.
 
 The script and the sample are moved below a scratch directory, and systemctl and ip are shell functions.
 """
@@ -12,7 +12,6 @@ import tempfile
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
-SAMPLE = HERE / "samples/c310742/host/var/lib/kiln/guard"
 UNIT = "etc/systemd/system/kiln-bridge-br-more.service"
 # ip knows one link, br-more, whose addresses are in a file.
 STAND_INS = """
@@ -29,12 +28,14 @@ ip() {
 
 
 class ArmedGuard(unittest.TestCase):
+    sample = HERE / "samples/c310742/host/var/lib/kiln/guard"
+
     def setUp(self):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.guard = self.root / "var/lib/kiln/guard"
-        shutil.copytree(SAMPLE, self.guard, ignore=shutil.ignore_patterns("files"))
-        shutil.copytree(SAMPLE / "files", f"{self.guard}/files{self.root}")
-        (self.guard / "paths").write_text(self.moved((SAMPLE / "paths").read_text()))
+        shutil.copytree(self.sample, self.guard, ignore=shutil.ignore_patterns("files"))
+        shutil.copytree(self.sample / "files", f"{self.guard}/files{self.root}")
+        (self.guard / "paths").write_text(self.moved((self.sample / "paths").read_text()))
         (self.root / UNIT).parent.mkdir(parents=True)
         (self.root / UNIT).write_text("the unit that cut the node off\n")
         (self.root / "addresses").write_text("10.252.0.125/30\n")
@@ -51,7 +52,7 @@ class ArmedGuard(unittest.TestCase):
 
     def test_rollback_restores_unit_and_address(self):
         self.call("roll_back")
-        self.assertEqual((self.root / UNIT).read_text(), (SAMPLE / "files" / UNIT).read_text())
+        self.assertEqual((self.root / UNIT).read_text(), (self.sample / "files" / UNIT).read_text())
         self.assertEqual((self.root / "addresses").read_text(), "10.99.0.1/24\n")
         calls = (self.root / "systemctl.log").read_text().splitlines()
         self.assertIn("--quiet enable -- kiln-bridge-br-more.service", calls)
@@ -62,6 +63,10 @@ class ArmedGuard(unittest.TestCase):
         self.call("disarm_guard")
         self.assertEqual((self.root / UNIT).read_text(), "the unit that cut the node off\n")
         self.assertEqual((self.root / "addresses").read_text(), "10.252.0.125/30\n")
+
+
+class ArmedGuardOfBe525148(ArmedGuard):
+    sample = HERE / "samples/be525148/host/var/lib/kiln/guard"
 
 
 if __name__ == "__main__":

@@ -185,7 +185,7 @@ TEST(PlanFormat1, is_shown_with_a_warning) {
 }
 
 TEST(PlanFormat2, still_matches_its_id) {
-  for (const char* release : {"c310742", "c8faa6a0"}) {
+  for (const char* release : {"c310742", "c8faa6a0", "be525148"}) {
     for (const char* pattern : {"*.plan", "*/*.plan"}) {
       for (const std::string& name : sample_names(release, pattern)) {
         const auto saved = render::read_saved_plan(sample_text(release, name));
@@ -195,6 +195,48 @@ TEST(PlanFormat2, still_matches_its_id) {
       }
     }
   }
+}
+
+/// Nothing is lost between reading a plan and writing it again.
+TEST(PlanFormat2, keeps_access_changes_module_instances_and_versions) {
+  for (const std::string& name : sample_names("be525148", "*/*.plan")) {
+    SCOPED_TRACE(name);
+    const std::string text = sample_text("be525148", name);
+    const auto saved = render::read_saved_plan(text);
+    ASSERT_TRUE(saved) << saved.error().text();
+    EXPECT_EQ(saved->defaults_version, 2);
+    EXPECT_THAT(saved->kiln_version, HasSubstr("be52514"));
+    expect_contains(json::parse(render::saved_plan_text(*saved)), json::parse(text));
+  }
+}
+
+TEST(Modules, of_the_example_are_valid) {
+  for (const std::string& name : sample_names("be525148", "examples/company/*.toml"))
+    EXPECT_TRUE(config::load(sample_path("be525148", name), SystemFileIo()).desired) << name;
+}
+
+TEST(PinsFormat1, give_the_ports_their_addresses_without_a_database) {
+  const cli::Ran ran = cli::run_with({"ports", "--local", "--json"},
+                                     {{"kiln.toml", sample_text("be525148", "addresses/kiln.toml")},
+                                      {"kiln.pins", sample_text("be525148", "addresses/kiln.pins")}});
+  ASSERT_EQ(ran.code, ExitCode::done) << ran.err;
+  EXPECT_EQ(ran.err, "");
+  json stored = json::parse(sample_text("be525148", "addresses/ports.json"));
+  for (json& port : stored.at("ports")) port.erase("state");
+  expect_contains(json::parse(ran.out), stored);
+}
+
+TEST(JournalFormat1, keeps_failed_checks_and_rollbacks) {
+  const engine::PastRuns past = engine::read_journal(sample_text("be525148", "checks/journal.jsonl"));
+  EXPECT_THAT(past.unread, IsEmpty());
+  std::vector<std::string> results;
+  for (const engine::PastRun& run : past.runs) results.emplace_back(to_string(run.result()));
+  ASSERT_THAT(results, ElementsAre("complete", "check-failed", "rolled-back", "check-failed"));
+  ASSERT_EQ(past.runs.back().failed_checks.size(), 1U);
+  const engine::PastCheck& check = past.runs.back().failed_checks.front();
+  EXPECT_EQ(check.check, "check/1");
+  EXPECT_THAT(check.title, HasSubstr("a/web reaches a/db on tcp/5432"));
+  EXPECT_THAT(check.why, HasSubstr("dropped by unmanaged ACL"));
 }
 
 TEST(JournalFormat1, keeps_failed_and_killed_runs) {
@@ -217,6 +259,13 @@ TEST(WatcherMemory, keeps_what_was_repaired) {
   ASSERT_EQ(memory.mended.size(), 1U);
   EXPECT_EQ(memory.mended.begin()->first, "logical-switch-port/ls1/b addresses");
   EXPECT_EQ(format_utc(memory.mended.begin()->second), "2026-12-25T20:45:15Z");
+}
+
+TEST(WatcherMemory, keeps_the_refused_commit) {
+  const std::string text = sample_text("be525148", "checks/journal.jsonl.watch");
+  const auto memory = engine::WatchMemory::read(text);
+  EXPECT_EQ(memory.refused.size(), 12U);
+  EXPECT_THAT(text, HasSubstr("\nrefused " + memory.refused + '\n'));
 }
 
 }  // namespace

@@ -15,7 +15,7 @@ namespace kiln::compat {
 
 /// The names of the directories in samples/, oldest first.
 inline std::vector<std::string> releases() {
-  return {"4d25002", "c310742", "c8faa6a0"};
+  return {"4d25002", "c310742", "c8faa6a0", "be525148"};
 }
 
 inline std::string sample_path(const std::string& release, const std::string& name) {

@@ -29,13 +29,19 @@ apply_plans_of() { # RELEASE
   cp "$root/tests/compat/samples/$1"/plans/*.plan .
   for plan in *.plan; do
     echo "$plan"
-    case $1/$plan in # that release had stored the strings of its earlier plans without quotes
+    case $1/$plan in
+      */8-client.plan) incus_stand_in | on n1 sh -e ;;
+      # That release had stored the strings of its earlier plans without quotes.
       c310742/4-update.plan) set_domain_name a.test ;;
       c310742/6-delete.plan) set_domain_name b.test ;;
     esac
     run -0 kiln apply "$plan" --allow-delete 50
     run -0 --separate-stderr kiln apply "$plan" --allow-delete 50 --json
-    [ "$(field mutations <<< "$output")" = 0 ]
+    if [ "$plan" = 8-client.plan ]; then # its restart step is sent again, and restarts nothing
+      [ "$(on n1 journalctl -u incus.service | grep -c 'Stopping incus')" = 1 ]
+    else
+      [ "$(field mutations <<< "$output")" = 0 ]
+    fi
     python3 -c 'import json, sys; print(*json.load(sys.stdin)["saved"]["sources"].values())' < "$plan" > "$file"
     assert_converged
   done
@@ -43,3 +49,4 @@ apply_plans_of() { # RELEASE
 
 @test "the plans of c310742" { apply_plans_of c310742; }
 @test "the plans of c8faa6a0" { apply_plans_of c8faa6a0; }
+@test "the plans of be525148" { apply_plans_of be525148; }

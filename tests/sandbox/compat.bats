@@ -1,20 +1,45 @@
 #!/usr/bin/env bats
-# The data that release c8faa6a0 stored without hosts still works, and so do its REST routes. See tests/compat/README.md.
+# The data that releases stored without hosts still works, and so do their REST routes. See tests/compat/README.md.
 # shellcheck disable=SC2154 # sandbox.bash sets $file and $root
 
 load provider
 load ../compat/control
 
 samples=$root/tests/compat/samples/c8faa6a0
+use_release() { samples=$root/tests/compat/samples/$1; }
 
 # Starts a sandbox whose northbound database is a copy of the file.
-sample_database() { # FILE
+sample_database() { # FILE [CONFIGURATION]
   existing_ovn
-  cp "$samples/$1" nb.db
-  ovs-appctl -t "$OVN_RUNDIR/ovnnb_db.ctl" ovsdb-server/remove-db OVN_Northbound
-  ovs-appctl -t "$OVN_RUNDIR/ovnnb_db.ctl" ovsdb-server/add-db "$PWD/nb.db"
+  load_database "$1"
   ovn-nbctl --timeout 60 --wait=hv sync
-  sed "s|^remote = .*|remote = \"$OVN_NB_DB\"|" "$samples/external/kiln.toml" > "$file"
+  sample_configuration "${2:-external/kiln.toml}"
+}
+
+load_database() { # FILE
+  ovs-appctl -t "$OVN_RUNDIR/ovnnb_db.ctl" ovsdb-server/remove-db OVN_Northbound
+  cp "$samples/$1" nb.db
+  ovs-appctl -t "$OVN_RUNDIR/ovnnb_db.ctl" ovsdb-server/add-db "$PWD/nb.db"
+}
+
+sample_configuration() { sed "s|remote = .*|remote = \"$OVN_NB_DB\"|" "$samples/$1" > "$file"; }
+
+# Writes the files that the plan contains, and prints the name of the main one.
+unpack_sources() { # PLAN
+  python3 -c 'import json, pathlib, sys
+saved = json.load(sys.stdin)["saved"]
+for name, text in saved["sources"].items():
+    pathlib.Path(name).write_text(text)
+print(saved["file"])' < "$1"
+}
+
+# Prints the UUIDs and addresses of all ports and DHCP servers.
+addresses() {
+  {
+    ovn-nbctl --format=csv --columns=_uuid,addresses list Logical_Switch_Port
+    ovn-nbctl --format=csv --columns=_uuid,mac list Logical_Router_Port
+    ovn-nbctl list DHCP_Options | grep -o 'server_mac="[^"]*"'
+  } | sort
 }
 
 # The rows are those of the earlier release. The current defaults only add options and ACLs to them.
@@ -92,6 +117,72 @@ provider_sample() { "$root/tests/compat/provider_sample.py" "$1" "$samples/exter
   done
 }
 
+@test "be525148: saved plans are applied, also one with modules and pins" {
+  use_release be525148
+  own_directory
+  for plan in "$samples"/sandbox/*.plan; do
+    file=$(unpack_sources "$plan")
+    kiln sandbox up --ovn 25.03
+    run -0 kiln apply --sandbox "$plan"
+    run -0 kiln plan --sandbox --detailed-exitcode "$file"
+    kiln sandbox down
+  done
+}
+
+@test "be525148: an external database is understood, and the provider serves its objects and routes" {
+  use_release be525148
+  sample_database external/OVN_Northbound.db
+  run -0 kiln plan --detailed-exitcode
+  # The rows depend on the notes about zones and bound ports.
+  run -0 kiln provider sync --check
+  serve
+  provider_sample check-objects
+  provider_sample check-routes
+  end_servers
+  ovn-nbctl ls-del web
+  run -0 kiln restore "$samples/external/backup" --db nb --name sample
+  run -0 kiln plan --detailed-exitcode
+}
+
+@test "be525148: the provider follows a change by oVirt's provider in a row that has its keys" {
+  use_release be525148
+  sample_database ovirt/OVN_Northbound.db ovirt/kiln.toml
+  ovn-nbctl set Logical_Switch "$(ovn-nbctl --bare --columns=_uuid list Logical_Switch)" external_ids:ovirt_network_name=renamed
+  serve --auth none
+  [ "$(curl --silent --fail "$api/v2.0/networks" | field networks.0.name)" = renamed ]
+}
+
+@test "be525148: renamed rows keep their addresses, through a restore, with their pins and through a revert" {
+  use_release be525148
+  sample_database addresses/OVN_Northbound.db addresses/kiln.toml
+  stored=$(addresses)
+  [ "$(grep -c 02: <<< "$stored")" = 6 ]
+  run -0 kiln plan --detailed-exitcode
+  ovn-nbctl ls-del new -- ls-del new-island -- lr-del edge
+  run -0 kiln restore --sandbox "$samples/addresses/backup" --db nb --name sample
+  [ "$(addresses)" = "$stored" ]
+  cp "$samples/addresses/kiln.pins" .
+  run -0 kiln ports --pin
+  shows "kiln.pins is up to date"
+  rm kiln.pins
+  sample_configuration addresses/before.toml
+  run -0 apply
+  [ "$(ports)" = "old-a old-b old-island-c old-to.edge.old" ]
+  [ "$(addresses)" = "$stored" ]
+}
+
+@test "be525148: the rollback of a killed run is finished" {
+  use_release be525148
+  sample_database checks/unverified.db checks/kiln.toml
+  run -0 kiln lock break --reason "the run was killed"
+  run -11 apply
+  [ "$(ports)" = "a-db a-spare a-web" ]
+  restored=$(addresses)
+  [[ $restored == *" 10.0.1.11"* ]]
+  load_database checks/rolled-back.db
+  [ "$(addresses)" = "$restored" ]
+}
+
 @test "a plan of an earlier release also quotes the DHCP strings that it does not change" {
   existing_ovn
   cat > "$file" << TOML
@@ -123,7 +214,8 @@ TOML
   [ -z "$(ports)" ]
 }
 
-@test "a running sandbox is found and stopped" {
+finds_sandbox_of() { # RELEASE
+  use_release "$1"
   existing_ovn
   env -C "$OVN_RUNDIR" xargs ls < "$samples/sandbox/files"
   group=$(ps -o pgid= -p "$(< "$OVN_RUNDIR/ovn-northd.pid")")
@@ -137,7 +229,11 @@ TOML
   run -1 pgrep -f "$OVN_RUNDIR"
 }
 
-@test "a fetched release is used without another download" {
+@test "a running sandbox is found and stopped" { finds_sandbox_of c8faa6a0; }
+@test "be525148: a running sandbox is found and stopped" { finds_sandbox_of be525148; }
+
+uses_fetched_of() { # RELEASE
+  use_release "$1"
   own_directory
   top=cache/kiln/ovn/25.03.0
   while read -r name; do install -D "$samples/fetched/ovn-northd" "$top/$name"; done < "$samples/fetched/files"
@@ -146,3 +242,6 @@ TOML
   XDG_CACHE_HOME=$PWD/cache KILN_DEBIAN_MIRROR=file:$PWD/none run -0 kiln sandbox fetch --ovn 25.03
   shows 25.03.0
 }
+
+@test "a fetched release is used without another download" { uses_fetched_of c8faa6a0; }
+@test "be525148: a fetched release is used without another download" { uses_fetched_of be525148; }
