@@ -40,36 +40,19 @@ are_members() { # NODE...
     [ "$(set -- "$1" $database; on "$1" ovn-appctl -t "/run/ovn/ovn$2_db.ctl" cluster/status "$3" | sed -n 's/.* at ssl:\([0-9.]*\):.*/\1/p' | sort -u)" = "$wanted" ]
   done
 }
-# A chassis whose ovn-remote names nobody who serves is written down, until the file `moved` is there.
-watch() {
-  local node living remote address known
-  declare -A at
-  for node in n1 n2 n3 n4 n5 n6; do at[$node]=$(address "$node"); done
-  until [ -e moved ]; do
-    # First who is told what, then who lives: a list that was changed in between names those that stay.
-    for node in n1 n2 n3 n4 n5 n6; do on "$node" ovs-vsctl --timeout=5 get Open_vSwitch . external_ids:ovn-remote > "remote.$node"; done
-    living=
-    for node in n1 n2 n3 n4 n5 n6; do
-      ! on "$node" ovn-appctl --timeout=5 -t /run/ovn/ovnsb_db.ctl cluster/status OVN_Southbound 2> /dev/null | grep -q '^Status: cluster member' || living+=" ${at[$node]}"
-    done
-    for node in n1 n2 n3 n4 n5 n6; do
-      remote=$(< "remote.$node") known=
-      for address in $living; do [[ $remote != *"ssl:$address:6642"* ]] || known=yes; done
-      [ -n "$known" ] || echo "$node is told of $remote, and there live$living"
-    done
-    echo >> rounds
-  done > lost
-}
 move() { # NODE... of the new centrals; the rest is done, whatever happens on the way
-  rm -f moved rounds
-  watch &
+  local node hosts=()
+  rm -f moved
+  for node in n1 n2 n3 n4 n5 n6; do hosts+=("$node=$(address "$node")"); done
+  "$root/tests/lab/watch_remotes.py" moved "${hosts[@]}" > lost &
+  watcher=$!
   centrals "$@"
 }
 moved() {
   touch moved
-  wait
+  wait "$watcher"
   cat lost
-  [ ! -s lost ] && [ "$(wc -l < rounds)" -gt 3 ]
+  [ ! -s lost ]
 }
 
 @test "from three nodes to three others" {
