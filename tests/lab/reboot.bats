@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
-# Hosts reboot, lose their power, and daemons restart: everything comes back without kiln.
+# Hosts reboot, lose their power, and daemons restart: everything comes back without kiln. Then `kiln reboot` reboots the
+# nodes one after the other.
 # bats file_tags=often
 
 # shellcheck source=common.bash
@@ -52,5 +53,73 @@ empty_plan() { kiln plan "$file" --detailed-exitcode; }
   on n1 pkill -KILL -x ovs-vswitchd
   eventually 120 ping_works n1 vm1 172.16.255.22
   eventually 120 empty_plan
+  assert_converged
+}
+
+# lives NODE: how often it has ended a boot.
+lives() { wc -l < "$(lab path)/nodes/$1/lives"; }
+all_lives() { for node in n1 n2 n3; do lives "$node" 2> /dev/null || echo 0; done; }
+
+@test "kiln reboot reboots only the named nodes" {
+  before=$(all_lives)
+  run -0 kiln reboot "$file" --auto-approve --node n2,n3 --exclude n3
+  diff <(all_lives) <(awk '{ print $1 + (NR == 2) }' <<< "$before")
+  assert_converged
+}
+
+@test "the journal says that it was a reboot" {
+  run -0 kiln history "$file" -n 3
+  [[ $output == *reboot* ]]
+}
+
+@test "nothing is begun while an apply has something to do" {
+  before=$(all_lives)
+  on n2 systemctl stop ovn-northd
+  run -4 kiln reboot "$file" --auto-approve
+  [[ $output == *"kiln apply"* ]]
+  lab cut n3
+  run -4 kiln reboot "$file" --auto-approve
+  lab heal n3
+  [ "$(all_lives)" = "$before" ]
+  eventually 120 apply
+  assert_converged
+}
+
+@test "a node that does not come back as it was stops the rest" {
+  before=$(all_lives)
+  # Its southbound server does not start at the next boot.
+  first=$(kiln reboot "$file" < /dev/null 2>&1 | sed -n 's/.* one at a time: \(n[0-9]\), .*/\1/p')
+  on "$first" sh -c 'mkdir -p /etc/systemd/system/ovn-ovsdb-server-sb.service.d
+    printf "[Service]\nExecStartPre=/bin/false\nRestart=no\n" > /etc/systemd/system/ovn-ovsdb-server-sb.service.d/90-broken.conf
+    systemctl daemon-reload'
+  run -7 kiln reboot "$file" --auto-approve
+  [[ $output == *"kiln apply, then kiln reboot --node"* ]]
+  diff <(all_lives) <(awk -v first="${first#n}" '{ print $1 + (NR == first) }' <<< "$before")
+  on "$first" sh -c 'rm -r /etc/systemd/system/ovn-ovsdb-server-sb.service.d/90-broken.conf; systemctl daemon-reload'
+  eventually 120 apply
+  assert_converged
+}
+
+# killed_at LINE: kiln dies when its log has a line like this. An apply repairs the deployment.
+killed_at() {
+  : > log # so that no line of an earlier run matches
+  "$KILN" reboot "$file" --auto-approve > log 2>&1 &
+  pid=$!
+  eventually 120 grep -qE "$1" log
+  kill -KILL "$pid" 2> /dev/null || true
+  wait "$pid" || true
+  eventually 120 apply
+  assert_converged
+}
+@test "kiln dies when it has stopped the daemons of a node" { killed_at 'did stop ovn-controller'; }
+@test "kiln dies while a node reboots" { killed_at 'did systemctl reboot'; }
+
+@test "every node reboots once, one after the other, also after the interrupted runs" {
+  before=$(all_lives)
+  run -0 --separate-stderr kiln reboot "$file" --auto-approve --json
+  [[ $stderr == *"Reboot 3 nodes of lab, one at a time: "* ]]
+  [ "$(field result <<< "$output")" = applied ]
+  diff <(all_lives) <(awk '{ print $1 + 1 }' <<< "$before")
+  ping_works n1 vm1 172.16.255.22
   assert_converged
 }
