@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2016,SC2030,SC2031,SC2154
 #
 # Two of three centrals are gone for good: what the third one has is not lost, and nothing is done while a majority could
-# come back.
+# come back. A kill at any moment of the recovery does not change its result.
 
 # shellcheck source=common.bash
 load common
@@ -100,11 +100,37 @@ setup() { the_file; }
 
 @test "machines that were rebuilt join" { rejoined; }
 
-@test "a machine that was called dead and comes back with its old files joins anew" {
+# Kills kiln when its log has a line like this, then does it again.
+killed_at() {
   lost n2 n3
   eventually 120 without_majority n1
-  kiln recover --db nb "$file" --auto-approve > recover.log 2>&1 || true
+  "$KILN" recover --db nb "$file" --auto-approve > "$BATS_TEST_TMPDIR/log" 2>&1 &
+  pid=$!
+  eventually 120 logged "$1" "$BATS_TEST_TMPDIR/log"
+  kill -KILL "$pid" 2> /dev/null || true
+  wait "$pid" || true
+  run kiln recover --db nb "$file" --auto-approve
+  [[ $status == [07] ]] || [[ $status = 4 && $output == *"still has a majority"* ]]
   run -0 kiln recover --db sb "$file" --auto-approve
+  [ "$(switches n1)" = "kept ls1" ]
+  eventually 120 northd_works
+  eventually 120 is_reached n1
+  assert_converged
+}
+
+@test "killed after the server was stopped" {
+  killed_at 'did stop ovn-ovsdb-server-nb'
+  rejoined
+}
+
+@test "killed after the file was made anew" {
+  killed_at 'did recreate OVN_Northbound '
+  rejoined
+}
+
+@test "killed while the server starts" { killed_at 'start step .*start the new OVN_Northbound'; }
+
+@test "a machine that was called dead and comes back with its old files joins anew" {
   on n1 ovn-nbctl ls-add after
   lab start n2
   state n2 ""
