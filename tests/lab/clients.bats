@@ -16,33 +16,10 @@ as_cms() {
   on n4 runuser -u kiln -- ovsdb-client -t 10 -p $leaf/key.pem -c $leaf/cert.pem -C /etc/kiln/pki/ca.pem list-dbs "ssl:$(address n1):6641"
 }
 
-@test "a client has a certificate of its own, which follows the authority" {
-  printf '\n[clients.cms]\nnode = "n4"\nuser = "kiln"\nlifetime-days = 30\n' >> "$file"
-  run -0 apply
-  as_cms
-  run -0 kiln ca rotate "$file" -y
-  shows "client-cms n4 29 d"
-  only_new
-  as_cms
-  cp base.toml "$file"
-  run -0 apply
-  run ! on n4 sh -c 'ls -d /etc/kiln/pki/client-*'
-  assert_converged
-}
-
 @test "a key that is not of its certificate is drift" {
   on n4 sh -c 'echo junk > /etc/kiln/pki/ovn-controller/key.pem'
   [ "$(changes)" = "certificate/n4/ovn-controller key.pem not of its certificate 0600 root" ]
   run -0 apply
-  assert_converged
-}
-
-@test "an old checkout does not bring back the authority that was replaced" {
-  mkdir -p old/pki
-  cp "$file" old/
-  for part in pem key; do cp "pki/ca.$part.kept-1" "old/pki/ca.$part"; done
-  run -4 kiln ca rotate "old/$file" -y
-  shows "is older than the CA that the hosts trust"
   assert_converged
 }
 
@@ -75,13 +52,32 @@ sessions() {
   for node in n1 n2 n3 n4; do on "$node" ss -Htn state established '( dport >= 6641 and dport <= 6644 )'; done | awk '{ print $3, $4 }' | sort
 }
 
-@test "no session of a client, a member or a chassis ends while the authority is replaced" {
+@test "a client has its own certificate, which follows a rotation of the CA, and the rotation ends no session" {
+  printf '\n[clients.cms]\nnode = "n4"\nuser = "kiln"\nlifetime-days = 30\n' >> "$file"
+  run -0 apply
   ping_begins n1 vm1 172.16.255.22
   before=$(sessions)
   for port in 6641 6642 6643 6644; do [[ $before == *:$port* ]]; done
+  as_cms
   run -0 kiln ca rotate "$file" -y
   ping_ends n1
   [ -z "$(comm -23 <(echo "$before") <(sessions))" ]
+  shows "client-cms n4 29 d"
+  only_new
+  as_cms
+  assert_converged
+  cp base.toml "$file"
+  run -0 apply
+  run ! on n4 sh -c 'ls -d /etc/kiln/pki/client-*'
+  assert_converged
+}
+
+@test "an old checkout does not bring back the authority that was replaced" {
+  mkdir -p old/pki
+  cp "$file" old/
+  for part in pem key; do cp "pki/ca.$part.kept-1" "old/pki/ca.$part"; done
+  run -4 kiln ca rotate "old/$file" -y
+  shows "is older than the CA that the hosts trust"
   assert_converged
 }
 
