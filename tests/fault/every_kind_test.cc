@@ -51,7 +51,7 @@ const std::map<std::string, Edit>& edits() {
 
 /// Kinds of which one goes only with its node, or with the deployment: leaving.bats and destroy.bats take
 /// those; and guard.bats the one that no file asks for. What the fake does not play is in confined.bats,
-/// firewalld.bats, bgp.bats and hardened.bats. provider_test.cc has the gateways of the provider.
+/// firewalld.bats and bgp.bats. provider_test.cc has the gateways of the provider.
 const std::set<std::string> kNeverAlone = {"provider-gateways",
                                            "client-service",  // these two need Incus: clients_test.cc
                                            "incus",

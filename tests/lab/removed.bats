@@ -102,7 +102,7 @@ print(said.decode(errors="replace"))' "$1" "$KILN" "$file"
   assert_converged
 }
 
-@test "a node that is deleted from the file leaves, although kiln is killed on the way" {
+@test "plan, doctor and status report a node that was deleted from the configuration" {
   delete n4
   kiln plan "$file" > plan.log
   grep -q 'n4 is no longer in the configuration and will be removed' plan.log
@@ -110,6 +110,19 @@ print(said.decode(errors="replace"))' "$1" "$KILN" "$file"
   [[ $output == *"its node is no longer in the configuration"* ]]
   run -1 kiln status "$file"
   shows "n4 $(address n4) not configured * chassis (not configured)"
+}
+
+@test "it stays while it is unreachable, and kiln shows how to mark it dead" {
+  lab cut n4
+  run apply
+  lab heal n4
+  [ "$status" = 7 ]
+  output=$(tr -s ' \n' ' ' <<< "$output") # lines are folded
+  [[ $output == *'[nodes.n4] address = "'"$(address n4)"'", state = "dead"'* ]]
+  [[ $(roster) == *kiln-node-n4* ]]
+}
+
+@test "it leaves when it is reachable again, although kiln is killed on the way" {
   timeout -s KILL 3 "$KILN" apply "$file" --auto-approve > killed.log 2>&1 || true
   run -0 apply
   [ "$(chassis)" = "n1 n2 n3" ]
@@ -143,23 +156,6 @@ print(said.decode(errors="replace"))' "$1" "$KILN" "$file"
   assert_converged
 }
 
-@test "one that does not answer stays, and is said how to bury; it leaves when it answers" {
-  delete n4
-  lab cut n4
-  run apply
-  lab heal n4
-  [ "$status" = 7 ]
-  output=$(tr -s ' \n' ' ' <<< "$output") # lines are folded
-  [[ $output == *'[nodes.n4] address = "'"$(address n4)"'", state = "dead"'* ]]
-  [[ $(roster) == *kiln-node-n4* ]]
-  run -0 apply
-  [ "$(chassis)" = "n1 n2 n3" ]
-  clean n4
-  assert_converged
-  cp base.toml "$file"
-  run -0 apply
-}
-
 @test "a central that is deleted leaves its clusters first" {
   delete n3
   run -0 apply
@@ -182,17 +178,14 @@ print(said.decode(errors="replace"))' "$1" "$KILN" "$file"
   assert_converged
 }
 
-@test "a node of the file that is absent is forgotten too, and its block may go" {
-  key n4 'state = "absent"'
-  run -0 apply
-  [ "$(roster)" = "kiln-node-n1 kiln-node-n2 kiln-node-n3" ]
-  delete n4
-  assert_converged
+# The files on n3 that contain an address, a name or the CA of the deployment.
+traces() {
+  on n3 grep -rlsF --exclude-dir=journal --exclude=hosts -e "$(address n1):" -e "$(address n1 | sed 's/11$/139/')" -e lab:bridge -e 'for lab:' -e ls1-vm1 \
+    -e "$(sed -n 2p pki/ca.pem)" /etc /var /usr/local /root /home /tmp || true
 }
 
-@test "what a central leaves is pulled before it leaves, and wiped where that is asked for" {
-  cp base.toml "$file"
-  run -0 apply
+@test "the databases of an absent central node are backed up first, a purge leaves no trace, and the node is forgotten" {
+  [[ $(traces) == *conf.db* ]]
   rm -rf backups
   printf '\n[safety]\nleft-databases = "pull"\n' >> "$file"
   key n3 'state = "absent"'
@@ -203,12 +196,15 @@ print(said.decode(errors="replace"))' "$1" "$KILN" "$file"
   run ! on n3 sh -c 'ls -d /var/lib/ovn/kiln-*'
   on n1 sh -c 'test -f /var/lib/ovn/ovnnb_db.db'
   run ! grep -rl 'PRIVATE KEY' backups
+  run traces
+  [ "$output" = "" ]
+  [ "$(roster)" = "kiln-node-n1 kiln-node-n2 kiln-node-n4" ]
   # Again there is nothing to wipe.
   run -0 apply --purge
   [[ $output == *"0 changes"* || $output == *"nothing to do"* || $output == *"no change"* ]] || echo "$output"
   assert_converged
-  cp base.toml "$file"
-  run -0 apply
+  delete n3
+  assert_converged
 }
 
 @test "destroy takes out what the file no longer has" {
