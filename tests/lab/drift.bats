@@ -10,18 +10,10 @@ setup_file() {
   lab_deployed
 }
 teardown_file() { lab_teardown; }
-setup() {
-  the_file
-  mended
-}
-
-# drift "CHANGES": what the plan must be, line by line; then it is mended.
-drift() {
-  local seen
-  seen=$(changes)
-  [ "$seen" = "$1" ] || { printf 'wanted:\n%s\nseen:\n%s\n' "$1" "$seen" >&2; return 1; }
-  apply
-  assert_converged
+setup() { the_file; }
+teardown() {
+  lab_collect_if_failed
+  [ -n "${BATS_TEST_COMPLETED:-}${BATS_TEST_SKIPPED:-}" ] || mended
 }
 
 @test "what is put off until the database runs is shown and approved once" {
@@ -38,50 +30,38 @@ drift() {
   assert_converged
 }
 
-@test "another encap address" {
+# Independent changes share a scenario, because each plan and each apply inspects every host.
+@test "edited settings: an encap address, a system-id, the options of a daemon, and a disabled port without port security" {
   mine=$(on n2 ovs-vsctl get open . external-ids:ovn-encap-ip | tr -d '"')
+  on n1 sed -i s/6642/6699/ /etc/kiln/ovn-northd.env
   on n2 ovs-vsctl set open . external-ids:ovn-encap-ip=192.0.2.1
+  on n3 sh -c 'echo other > /etc/openvswitch/system-id.conf'
+  on n1 ovn-nbctl lsp-set-enabled ls1-vm2 disabled -- lsp-set-port-security ls1-vm2
   run -2 kiln plan "$file" --detailed-exitcode
   [[ $output == *"external_ids:ovn-encap-ip  192.0.2.1 → $mine"* ]]
-  [[ $output == *"1 to update"* ]]
-  drift "chassis/n2 external_ids:ovn-encap-ip 192.0.2.1 $mine"
-  eventually 120 ping_works n1 vm1 172.16.255.22
-}
-
-@test "a port that is switched off and loses its port security" {
-  on n1 ovn-nbctl lsp-set-enabled ls1-vm2 disabled
-  on n1 ovn-nbctl lsp-set-port-security ls1-vm2
-  run -2 kiln plan "$file" --detailed-exitcode
-  [ "$(changes | awk '{ print $1, $2 }' | sort | xargs)" = "logical-switch-port/ls1/vm2 enabled logical-switch-port/ls1/vm2 port_security" ]
-  apply
-  assert_converged
-  ping_works n1 vm1 172.16.255.22
-}
-
-@test "a port that was deleted comes back, and its workload is reached again" {
-  on n2 ovn-nbctl lsp-del ls1-vm2
-  apply
+  [[ $output == *"4 to update"* ]]
+  changes > seen
+  cut -d' ' -f1,2 seen | LC_ALL=C sort | diff - <(printf '%s\n' 'chassis/n2 external_ids:ovn-encap-ip' \
+    'logical-switch-port/ls1/vm2 '{enabled,port_security} 'northd/n1 /etc/kiln/ovn-northd.env' 'openvswitch/n3 /etc/openvswitch/system-id.conf')
+  grep -Fx "chassis/n2 external_ids:ovn-encap-ip 192.0.2.1 $mine" seen
+  grep -Fx "openvswitch/n3 /etc/openvswitch/system-id.conf other n3" seen
+  run -0 apply
+  shows "1 check passed"
   assert_converged
   eventually 120 ping_works n1 vm1 172.16.255.22
 }
 
-@test "a bridge that lost its port, and one that lost its address" {
+@test "missing parts: a bridge's port, a bridge's address, a workload's namespace, and two stopped daemons" {
   on n1 ovs-vsctl del-port br-phys eth1
   on n2 ip addr flush dev br-phys
-  run -2 kiln plan "$file" --detailed-exitcode
-  [ "$(changes | awk '{ print $1 }' | sort -u | xargs)" = "bridge/n1/br-phys bridge/n2/br-phys" ]
-  apply
-  assert_converged
-  eventually 120 ping_works n1 vm1 172.16.255.22
-}
-
-@test "daemons that were stopped" {
+  on n1 ip netns delete vm1
   on n2 systemctl stop ovn-northd.service
   on n3 systemctl stop ovn-controller.service
   run -2 kiln plan "$file" --detailed-exitcode
-  [ "$(changes | awk '{ print $1 }' | sort -u | xargs)" = "chassis/n3 northd/n2" ]
+  [ "$(changes | awk '{ print $1 }' | sort -u | xargs)" = "bridge/n1/br-phys bridge/n2/br-phys chassis/n3 northd/n2 workload/vm1" ]
   apply
   assert_converged
+  eventually 120 ping_works n1 vm1 172.16.255.22
 }
 
 @test "a daemon is started though it has reached systemd's start limit" {
@@ -106,13 +86,6 @@ drift() {
   [[ $output == *"Status: cluster member"* ]]
 }
 
-@test "options of a daemon that were edited" {
-  on n1 sed -i s/6642/6699/ /etc/kiln/ovn-northd.env
-  [ "$(changes | awk '{ print $1, $2 }')" = "northd/n1 /etc/kiln/ovn-northd.env" ]
-  apply
-  assert_converged
-}
-
 @test "a certificate that was thrown away is issued again, and served" {
   on n3 rm /etc/kiln/pki/ovn-northbound
   apply
@@ -120,20 +93,6 @@ drift() {
   address=$(address n3)
   run -0 on n3 sh -c 'openssl s_client -connect "$1:6641" -CAfile /etc/kiln/pki/ca.pem -key /etc/kiln/pki/ovn-client/key.pem -cert /etc/kiln/pki/ovn-client/cert.pem </dev/null 2>/dev/null |
     openssl x509 -noout -fingerprint > /tmp/served; openssl x509 -noout -fingerprint -in /etc/kiln/pki/ovn-northbound/cert.pem | cmp - /tmp/served' - "$address"
-}
-
-@test "a workload's namespace that was deleted" {
-  on n1 ip netns delete vm1
-  run -2 kiln plan "$file" --detailed-exitcode
-  [ "$(changes | awk '{ print $1 }' | sort -u)" = workload/vm1 ]
-  apply
-  assert_converged
-  eventually 120 ping_works n1 vm1 172.16.255.22
-}
-
-@test "a system-id that was changed" {
-  on n3 sh -c 'echo other > /etc/openvswitch/system-id.conf'
-  drift "openvswitch/n3 /etc/openvswitch/system-id.conf other n3"
 }
 
 @test "a field that somebody sets back each time is reported with both values, and not fought" {
@@ -159,6 +118,7 @@ drift() {
   on n1 ovn-nbctl lsp-del ls1-vm1
   apply
   assert_converged
+  eventually 120 ping_works n1 vm1 172.16.255.22
   run -0 on n1 ovn-nbctl lsp-list theirs
   [[ $output == *theirs-p1* ]]
   run -0 on n1 ovn-nbctl lsp-list ls1
