@@ -1,7 +1,8 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
 # Every field of every kind is changed by hand, one after the other: each time the plan is what it was and exactly that
-# field more. At the end one apply mends them all. The last test fails if a field has no case.
+# field more. Edits of different hosts may share a plan. At the end one apply mends them all.
+# The last test fails if a field has no case.
 # The row kinds of the catalog are in tests/sandbox/drift_fields.bats.
 
 # shellcheck source=common.bash
@@ -14,9 +15,10 @@ setup_file() {
   deployed
 }
 teardown_file() { lab_teardown; }
-setup() {
-  the_file
-  mended
+setup() { the_file; }
+teardown() {
+  lab_collect_if_failed
+  [ -n "${BATS_TEST_COMPLETED:-}${BATS_TEST_SKIPPED:-}" ] || mended
 }
 
 # fields: "resource<TAB>attribute" of each that the plan wants changed, sorted.
@@ -29,14 +31,19 @@ for change in json.load(sys.stdin)["changes"]:
         print(change["resource"], a["path"], sep="\t")' | LC_ALL=C sort
 }
 
-# changed NODE "RESOURCE" "ATTRIBUTE[, ATTRIBUTE...]" COMMAND: somebody's edit, and what it adds to the plan.
-changed() {
+# edit NODE "RESOURCE" "ATTRIBUTE[, ATTRIBUTE...]" COMMAND: makes a manual edit, and records what it must add to the plan.
+edit() {
   local node=$1 resource=$2 attribute
   on "$node" bash -c "$4"
   while read -r attribute; do printf '%s\t%s\n' "$resource" "$attribute"; done <<< "${3//, /$'\n'}" >> expected
   LC_ALL=C sort -u -o expected expected
+}
+# changed: the same, and then compares the plan. Make at most one edit on each host between two plans, so that no edit
+# can hide the effect of another.
+changed() {
+  edit "$@"
   # ovn-controller takes its rows out of the southbound, or renames them, a moment later.
-  eventually 120 as_expected || { printf 'after, on %s: %s\n' "$node" "$4" >&2; cat plan.err >&2; return 1; }
+  eventually 120 as_expected || { printf 'after, on %s: %s\n' "$1" "$4" >&2; cat plan.err >&2; return 1; }
 }
 as_expected() {
   fields > seen
@@ -71,36 +78,32 @@ reload='systemctl daemon-reload'
   changed n3 chassis/n3 external_ids:ovn-remote 'ovs-vsctl set open . external-ids:ovn-remote=ssl:192.0.2.1:6642'
   changed n3 chassis/n3 external_ids:ovn-bridge-datapath-type 'ovs-vsctl remove open . external-ids ovn-bridge-datapath-type'
   changed n3 chassis/n3 external_ids:ovn-remote-probe-interval 'ovs-vsctl set open . external-ids:ovn-remote-probe-interval=7000'
+  edit n2 bridge/n2/br-phys port 'ovs-vsctl del-port br-phys eth1'
   changed n3 chassis/n3 external_ids:system-id 'ovs-vsctl set open . external-ids:system-id=other'
-  changed n2 bridge/n2/br-phys port 'ovs-vsctl del-port br-phys eth1'
+  edit n1 workload/vm1 iface-id 'ovs-vsctl set Interface w-vm1 external_ids:iface-id=else'
+  edit n2 workload/vm2 protect 'ovs-vsctl set Port w-vm2 external_ids:kiln-protect=true'
   changed n3 bridge/n3/br-int kiln-owner 'ovs-vsctl br-set-external-id br-int kiln-owner'
-  changed n1 workload/vm1 iface-id 'ovs-vsctl set Interface w-vm1 external_ids:iface-id=else'
-  changed n2 workload/vm2 protect 'ovs-vsctl set Port w-vm2 external_ids:kiln-protect=true'
   mend
 }
 
 @test "files of kiln" {
   begin
   touched() { printf 'echo "# by hand" >> %s' "$1"; }
-  for daemon in ovn-nb:database/n1/nb ovn-sb:database/n1/sb ovn-northd:northd/n1 ovn-controller:chassis/n1; do
-    changed n1 "${daemon#*:}" "/etc/kiln/${daemon%%:*}.env" "sed -i 's/OVN_CTL_OPTS=.*/OVN_CTL_OPTS=\"--verbose\"/' /etc/kiln/${daemon%%:*}.env"
+  unit_edit() { edit "$1" "$2" "/etc/systemd/system/$3" "$(touched "/etc/systemd/system/$3"); $reload"; } # NODE RESOURCE FILE
+  for names in ovn-nb:ovn-ovsdb-server-nb:database/NODE/nb:/etc/kiln/ovn.env ovn-sb:ovn-ovsdb-server-sb:database/NODE/sb:/usr/local/bin/ovn-nbctl \
+    ovn-northd:ovn-northd:northd/NODE:/usr/local/bin/ovn-sbctl ovn-controller:ovn-controller:chassis/NODE:/usr/local/bin/ovn-trace; do
+    IFS=: read -r env unit resource path <<< "$names"
+    edit n1 "${resource/NODE/n1}" "/etc/kiln/$env.env" "sed -i 's/OVN_CTL_OPTS=.*/OVN_CTL_OPTS=\"--verbose\"/' /etc/kiln/$env.env"
+    unit_edit n2 "${resource/NODE/n2}" "$unit.service.d/50-kiln.conf"
+    changed n3 client/n3 "$path" "$(touched "$path")"
   done
-  for unit in ovn-ovsdb-server-nb:database/n2/nb ovn-ovsdb-server-sb:database/n2/sb ovn-northd:northd/n2 ovn-controller:chassis/n2; do
-    path=/etc/systemd/system/${unit%%:*}.service.d/50-kiln.conf
-    changed n2 "${unit#*:}" "$path" "$(touched "$path"); $reload"
-  done
-  for database in nb sb; do
-    path=/etc/systemd/system/ovn-ovsdb-server-$database.service.d/40-kiln-condition.conf
-    changed n2 packages/n2 "$path" "$(touched "$path"); $reload"
-  done
-  changed n2 mark/n2 deployment 'rm /etc/kiln/deployment'
-  for path in /etc/kiln/ovn.env /usr/local/bin/ovn-{nbctl,sbctl,trace}; do changed n3 client/n3 "$path" "$(touched "$path")"; done
+  unit_edit n2 packages/n2 ovn-ovsdb-server-nb.service.d/40-kiln-condition.conf
   changed n3 openvswitch/n3 /etc/openvswitch/system-id.conf 'echo other > /etc/openvswitch/system-id.conf'
+  unit_edit n2 packages/n2 ovn-ovsdb-server-sb.service.d/40-kiln-condition.conf
   changed n3 openvswitch/n3 /etc/kiln/openvswitch "$(touched /etc/kiln/openvswitch)"
-  path=/etc/systemd/system/kiln-bridge-br-phys.service
-  changed n3 bridge/n3/br-phys "$path" "$(touched "$path"); $reload"
-  path=/etc/systemd/system/kiln-workload-vm1.service
-  changed n1 workload/vm1 "$path" "$(touched "$path"); $reload"
+  unit_edit n1 workload/vm1 kiln-workload-vm1.service
+  unit_edit n3 bridge/n3/br-phys kiln-bridge-br-phys.service
+  changed n2 mark/n2 deployment 'rm /etc/kiln/deployment'
   mend
 }
 
@@ -109,8 +112,8 @@ reload='systemctl daemon-reload'
   changed n3 chassis/n3 'ovn-host.service at boot' 'systemctl disable ovn-host.service'
   changed n3 northd/n3 'ovn-central.service at boot' 'systemctl disable ovn-central.service'
   changed n3 openvswitch/n3 'openvswitch-switch.service at boot' 'systemctl disable openvswitch-switch.service'
+  edit n1 workload/vm1 'kiln-workload-vm1.service at boot' 'systemctl disable kiln-workload-vm1.service'
   changed n3 bridge/n3/br-phys 'kiln-bridge-br-phys.service at boot' 'systemctl disable kiln-bridge-br-phys.service'
-  changed n1 workload/vm1 'kiln-workload-vm1.service at boot' 'systemctl disable kiln-workload-vm1.service'
   changed n3 chassis/n3 'ovn-controller.service, ovn-controller.service arguments, southbound' 'systemctl stop ovn-controller.service'
   changed n3 chassis/n3 ovn-host.service 'systemctl stop ovn-host.service'
   changed n3 northd/n3 'ovn-northd.service, ovn-northd.service arguments' 'systemctl stop ovn-northd.service'
@@ -138,12 +141,12 @@ reload='systemctl daemon-reload'
 
 @test "links and addresses" {
   begin
-  changed n2 bridge/n2/br-phys address 'ip addr flush dev br-phys'
+  edit n2 bridge/n2/br-phys address 'ip addr flush dev br-phys'
   changed n1 workload/vm1 address 'ip -n vm1 addr flush dev eth0'
   changed n1 workload/vm1 mtu 'ip -n vm1 link set dev eth0 mtu 1300'
   changed n1 workload/vm1 mac 'ip -n vm1 link set dev eth0 address 02:00:00:00:00:99'
+  edit n2 workload/vm2 'kiln-workload-vm2.service, address, link, mac, mtu' 'systemctl stop kiln-workload-vm2.service'
   changed n1 workload/vm1 link 'ip link set w-vm1 down'
-  changed n2 workload/vm2 'kiln-workload-vm2.service, address, link, mac, mtu' 'systemctl stop kiln-workload-vm2.service'
   mend
 }
 
@@ -163,10 +166,10 @@ reissue() {
 
 @test "keys, certificates and whom they trust" {
   begin
-  changed n2 certificate/n2/ovn-northd key.pem 'chmod 0644 /etc/kiln/pki/ovn-northd/key.pem'
   san=DNS:n1,IP:$(address n1)
   both=serverAuth,clientAuth
   reissue n1 ovn-northbound else ovn-northbound "$both" "$san"
+  edit n2 certificate/n2/ovn-northd key.pem 'chmod 0644 /etc/kiln/pki/ovn-northd/key.pem'
   changed n1 certificate/n1/ovn-northbound 'common name' true
   reissue n1 ovn-southbound ovn-southbound.n1 else "$both" "$san"
   changed n1 certificate/n1/ovn-southbound 'organizational unit' true
