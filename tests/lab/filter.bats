@@ -1,6 +1,7 @@
-# shellcheck shell=bash disable=SC2154
+# shellcheck shell=bash disable=SC2016,SC2154
 #
 # docs/guides/acls.md on real hosts: what an ACL drops does not come through, and what one allows does.
+# Real sockets confirm the verdicts of `kiln test`, and `kiln drops` adds up the logs of the nodes.
 # bats file_tags=often
 
 # shellcheck source=common.bash
@@ -8,11 +9,15 @@ load common
 
 setup_file() {
   lab_deployed
+  cp "$file" deployed.toml
   sed -i '/^\[\[checks\]\]/,/^$/d' "$file"
   cp "$file" base.toml
 }
 teardown_file() { lab_teardown; }
-setup() { the_file; }
+setup() {
+  the_file
+  export XDG_CACHE_HOME=$root/build/cache # tests/lab/run fetches OVN for the sandbox
+}
 
 pings() { on n1 ip netns exec vm1 ping -c 1 -W 1 172.16.255.22; }
 pings_not() { ! pings; }
@@ -74,4 +79,130 @@ TOML
   eventually 30 pings
   for table in ACL Port_Group Address_Set; do [ -z "$(on n1 ovn-nbctl --bare --columns=_uuid list $table)" ]; done
   assert_converged
+}
+
+acl() { printf '[port-groups.%s.acls.%s]\ndirection = "%s"\npriority = %s\nmatch = "%s"\naction = "%s"\n' "$@" >> "$file"; }
+
+@test "54 probes in the sandbox have the verdicts of real sockets" {
+  cp deployed.toml "$file"
+  cat >> "$file" << 'TOML'
+[switches.ls2.ports.vm3]
+addresses = ["02:ac:10:ff:00:33 10.0.2.33"]
+[workloads.vm3]
+node = "n3"
+port = "ls2/vm3"
+ip = "10.0.2.33/24"
+[routers.r.ports]
+one = { switch = "ls1", networks = ["172.16.255.1/24"] }
+two = { switch = "ls2", networks = ["10.0.2.1/24"] }
+[port-groups.web]
+ports = ["ls1/vm1"]
+[port-groups.db]
+ports = ["ls2/vm3"]
+TOML
+  acl db postgres to-lport 20 'outport == @db && ip4.src == $web_ip4 && tcp.dst == 5432' allow-related
+  acl db stateless to-lport 19 'outport == @db && udp.dst == 123' allow-stateless
+  acl db default to-lport 10 'outport == @db && ip' drop
+  acl web ssh to-lport 10 'outport == @web && tcp.dst == 22' reject
+  acl web replies from-lport 10 'inport == @web && (udp.src == 53 || tcp.src == 80)' drop
+  cp "$file" networks.toml
+  printf '[[checks]]\nfrom = ["vm1", "vm2", "vm3"]\nto = ["vm1", "vm2", "vm3"]\n' >> "$file"
+  printf 'tcp = [22, 80, 443, 5432, 8080]\nudp = [53, 123, 5000]\nicmp = true\n' >> "$file"
+  run -1 kiln test --ovn 25.03 --json-into verdicts.json
+  cp networks.toml "$file"
+  python3 - >> "$file" << 'PYTHON'
+import collections, json
+probes = json.load(open("verdicts.json"))["checks"][1]["probes"]
+assert len(probes) == 54 and 10 < sum(p["verdict"] == "deny" for p in probes) < 44
+checks = collections.defaultdict(lambda: collections.defaultdict(list))
+for p in probes:
+    checks[p["from"], p["to"], p["verdict"]][p["protocol"]].append(p["port"])
+for (source, target, verdict), services in checks.items():
+    print(f'[[checks]]\nfrom = "{source}"\nto = "{target}"\nexpect = "{verdict}"')
+    for protocol, ports in services.items():
+        print(protocol, "=", "true" if protocol == "icmp" else ports)
+PYTHON
+  run -0 apply
+  shows "checks passed"
+  [[ $output != *'sandbox copy'* ]]
+  run -1 on n3 pgrep -f kiln-check-listener
+}
+
+@test "verify reports real packets that fail, and labels the checks on a copy" {
+  cp networks.toml "$file"
+  printf '[[checks]]\nfrom = "vm2"\nto = "vm1"\ntcp = [22, 443]\n' >> "$file"
+  printf '[[checks]]\nfrom = "*"\nexcept = "@web"\nto = "@db"\ntcp = 5432\nexpect = "deny"\n' >> "$file"
+  run -1 kiln verify
+  shows "vm2 -> vm1 tcp/22: denied: the connection was rejected"
+  shows "on a sandbox copy of the northbound database*checks failed"
+}
+
+@test "a check that fails only on the hosts rolls the rows back, and a failure names its rule" {
+  cp networks.toml "$file"
+  printf '[[checks]]\nfrom = "vm2"\nto = "vm1"\ntcp = 443\n' >> "$file"
+  apply
+  on n2 ip netns exec vm2 sysctl -qw net.ipv4.ip_local_port_range='10000 20000' # the sandbox tries Linux's default
+  acl web low to-lport 30 'outport == @web && tcp.src < 32768' drop
+  run -11 apply --on-failed-check rollback
+  shows "vm2 -> vm1 tcp/443: denied*rolled back"
+  [ -z "$(on n1 ovn-nbctl --no-leader-only --bare find ACL priority=30)" ]
+  sed -i 's/tcp.src < 32768/tcp/' "$file"
+  run -4 apply --on-failed-check rollback
+  run -1 apply
+  shows "on a sandbox copy: *dropped by ACL web/low"
+}
+
+# send NODE WORKLOAD ADDRESS COUNT: so many UDP packets.
+send() { on "$1" ip netns exec "$2" bash -c 'for _ in $(seq "$2"); do echo x > "/dev/udp/$1/69"; done' - "$3" "$4"; }
+dropped_is() { [ "$(kiln drops "${@:2}" --json | field dropped)" = "$1" ]; }
+
+@test "drops are counted once across nodes, the journal and rotated files, and gaps are reported" {
+  cp deployed.toml "$file"
+  apply --allow-delete 100
+  run -0 kiln drops
+  shows "No drops in the logs of n1, n2 and n3*No rule logs drops"
+  cat >> "$file" << 'TOML'
+[switches.ls1.acls.no-tftp]
+direction = "to-lport"
+priority = 1000
+match = "udp.dst == 69"
+action = "drop"
+log = true
+
+[logging.ovn-controller]
+levels = ["acl_log:syslog:info"]
+TOML
+  apply
+  on n1 ovn-nbctl --wait=hv sync
+  eventually 30 ping_works n1 vm1 172.16.255.22
+  send n1 vm1 172.16.255.22 3
+  send n2 vm2 172.16.255.11 2
+  eventually 30 dropped_is 5
+  [ "$(on n2 journalctl -u ovn-controller | grep -c no-tftp)" = 3 ]
+
+  # As logrotate does it. After that, new lines go only to the journal of n1, and only to the file of n2.
+  on n2 sh -ec 'cd /var/log/ovn; mv ovn-controller.log ovn-controller.log.1; ovn-appctl -t ovn-controller vlog/reopen; gzip ovn-controller.log.1'
+  on n1 ovn-appctl -t ovn-controller vlog/set acl_log:file:off
+  on n2 ovn-appctl -t ovn-controller vlog/set acl_log:syslog:off
+  send n1 vm1 172.16.255.22 4
+  send n2 vm2 172.16.255.11 1
+  eventually 30 dropped_is 10
+  run -0 kiln drops
+  shows "10 drop ls1/no-tftp kiln.toml:* n1 n2*7 ls1/vm1 ls1/vm2 udp/69*3 ls1/vm2 ls1/vm1 udp/69"
+  dropped_is 3 --node n1
+  dropped_is 0 --since "$(date -u -d '+1 minute' +%FT%TZ)"
+
+  on n1 ovn-appctl -t ovn-controller vlog/set acl_log:syslog:off
+  on n2 rm /var/log/ovn/ovn-controller.log.1.gz
+  run -1 kiln drops
+  shows "n1: ovn-controller discards the log lines of ACLs"
+  shows "n2: the log begins only at"
+  apply
+  assert_converged
+
+  on n1 systemctl stop ovn-controller
+  lab kill n3
+  run -1 kiln drops
+  shows "n1: ovn-controller is stopped or not responding"
+  shows "n3: the log was not read"
 }
