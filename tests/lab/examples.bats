@@ -2,6 +2,7 @@
 #
 # examples/three-nodes.toml and examples/primer.toml on real hosts, with these hosts' addresses and the userspace
 # datapath's bridge; single-node.toml is applied in local.bats.
+# tests/sandbox/saved_plan.bats covers stale and damaged plans.
 # bats file_tags=often
 
 # shellcheck source=common.bash
@@ -30,13 +31,25 @@ open(sys.argv[3], "w").write(re.sub(r"(?m)^\[nodes\.(\w+)\]\n((?:(?!\[).*\n)*)",
 PY
 }
 
-@test "three-nodes.toml" {
+@test "three-nodes.toml, from a saved plan and without a question" {
   fitted three-nodes
   on n1 useradd -m admin
-  run -0 apply
-  [[ $output == *"1 check passed"* ]]
+  run -0 kiln plan "$file" --graph=dot
+  [[ $output == *"digraph plan {"*" -> "* ]]
+  run -0 kiln plan "$file" -o site.plan
+  [ "$(stat -c %a site.plan)" = 600 ]
+  run -2 kiln show site.plan --exit-code
+  [[ $output == *"create the OVN_Northbound cluster"* ]]
+  run -0 --separate-stderr kiln apply site.plan --json
+  [ "$(field result <<< "$output")" = applied ]
+  [ "$(field checks.0.status <<< "$output")" = "done" ]
   ping_works n1 vm1 172.16.255.22
   assert_converged
+}
+
+@test "the same plan again has nothing to do" {
+  run -0 --separate-stderr kiln apply site.plan --json
+  [ "$(field mutations <<< "$output")" = 0 ]
 }
 
 @test "primer.toml, on fresh hosts: port security drops what is forged" {
