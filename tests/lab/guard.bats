@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
 # An address that could cut its host off comes under a guard on that host.
+# An edit that would lose its databases is refused. tests/sandbox/safety.bats covers the deletion limit and protected rows.
 
 # shellcheck source=common.bash
 load common
@@ -9,6 +10,7 @@ setup_file() {
   lab_setup --nodes 1
   the_file
   { printf '[cluster]\nname = "lab"\n[ca]\npassphrase = { env = "KILN_CA_PASSPHRASE" }\n'; lab toml; } > base.toml
+  printf '\n[switches.ls1.ports.p1]\naddresses = ["unknown"]\n' >> base.toml
   bridge_at 10.99.0.1/24
   deployed
 }
@@ -58,4 +60,13 @@ no_guard() { on n1 test ! -e /var/lib/kiln/guard -a ! -e /etc/systemd/system/kil
   has "$network.97/30"
   no_guard
   assert_converged
+}
+
+ports() { on n1 ovn-nbctl --bare --columns=name find Logical_Switch_Port | xargs -n1 | sort | xargs; }
+
+@test "the only central keeps its name: every row would be gone" {
+  sed -i 's/^\[nodes\.n1/[nodes.m1/' "$file"
+  run -4 apply
+  shows 'it is the last central node, and all rows would be lost*nothing was changed'
+  [ "$(ports)" = "ls1-p1" ]
 }
