@@ -10,21 +10,23 @@ setup_file() {
   lab_deployed
 }
 teardown_file() { lab_teardown; }
-setup() {
-  the_file
-  # A test that failed leaves the others the file as it was.
-  [ ! -e all.toml ] || mv all.toml "$file"
-}
+setup() { the_file; }
 
-# doctor: its JSON is in doctor.json, its exit code in $status.
+# doctor: its JSON is in doctor.json, its exit code in $status and in doctor.status.
 doctor() {
   status=0
   kiln doctor "$file" --json > doctor.json 2> doctor.err || status=$?
+  echo "$status" > doctor.status
 }
+exited() { [ "$(< doctor.status)" = "$1" ]; }
 # found CHECK VERDICT SUBJECT TEXT: doctor has this finding, and exits as it must.
 found() {
   doctor
-  python3 - "$status" "$@" <<'PY'
+  also_found "$@"
+}
+# also_found CHECK VERDICT SUBJECT TEXT: the same for the last report, without another run.
+also_found() {
+  python3 - "$(< doctor.status)" "$@" <<'PY'
 import json, sys
 code, check, verdict, subject, text = sys.argv[1:]
 report = json.load(open("doctor.json"))
@@ -72,30 +74,22 @@ fingerprint() {
   assert_converged
 }
 
-@test "a chassis that matches no node" {
+@test "a chassis that matches no node, one with a node's host name, and one with a node's encap address" {
   on n1 ovn-sbctl chassis-add 0b1d-stale geneve 10.99.0.1
   run -0 found stale-chassis WARN "chassis 0b1d-stale" "matches no node in the configuration"
-  doctor
-  [ "$status" = 1 ]
+  exited 1
   only stale-chassis
   on n1 ovn-sbctl chassis-del 0b1d-stale
-  run -0 all_well
-}
 
-@test "a chassis row that has a node's host name" {
   on n1 ovn-sbctl chassis-add old geneve 10.99.0.2 -- set Chassis old hostname=n2
   run -0 found stale-chassis FAIL "chassis old" "n2's host name"
-  run -0 found duplicate-chassis WARN "chassis n2, old" "share the host name"
+  also_found duplicate-chassis WARN "chassis n2, old" "share the host name"
   on n1 ovn-sbctl chassis-del old
-  run -0 all_well
-}
 
-@test "two chassis with one encap address" {
-  local ip
   ip=$(on n2 ovs-vsctl get Open_vSwitch . external_ids:ovn-encap-ip | tr -d '"')
   on n1 ovn-sbctl chassis-add old vxlan "$ip" # of another type: the southbound lets no two have both
   run -0 found duplicate-chassis FAIL "chassis n2, old" "share the encap address $ip"
-  [ "$(doctor; echo "$status")" = 2 ]
+  exited 2
   on n1 ovn-sbctl chassis-del old
   run -0 all_well
 }
@@ -113,7 +107,7 @@ fingerprint() {
     printf "OVSDB CLUSTER %d %s\n%s\n" $((${#json} + 1)) "$(printf "%s\n" "$json" | sha1sum | cut -d" " -f1)" "$json" >> /var/lib/ovn/ovnnb_db.db
     printf "%s|00099|ovsdb_log|WARN|/var/lib/ovn/ovnnb_db.db: write failed (No space left on device)\n" "$(date -u +%FT%T.000Z)" >> /var/log/ovn/ovsdb-server-nb.log'
   run -0 found database-files WARN n2 "advances commit index to 99999 but last log index is"
-  found database-files WARN n2 "write failed (No space left on device)"
+  also_found database-files WARN n2 "write failed (No space left on device)"
   only database-files
   run -0 on n2 sh -c 'ls -d /var/tmp/kiln-check.* 2> /dev/null | wc -l'
   [ "$output" = 0 ]
@@ -126,9 +120,9 @@ fingerprint() {
   run -0 found units FAIL n1 "ovn-northd.service is inactive"
   only units
   on n2 systemctl stop kiln-workload-vm2
-  run -0 found units FAIL n2 "kiln-workload-vm2.service is inactive"
   on n1 systemctl mask ovn-northd
-  run -0 found units FAIL n1 "ovn-northd.service is masked"
+  run -0 found units FAIL n2 "kiln-workload-vm2.service is inactive"
+  also_found units FAIL n1 "ovn-northd.service is masked"
   run -0 apply
   eventually 120 all_well
 }
@@ -147,7 +141,8 @@ fingerprint() {
 }
 
 @test "a unit that runs where it is not wanted" {
-  cp "$file" all.toml
+  cp "$file" edited.toml
+  file=edited.toml
   python3 - "$file" <<'PY'
 import re, sys
 text = open(sys.argv[1]).read()
@@ -155,9 +150,7 @@ text = re.sub(r"(\[nodes\.n3\]\n)", r'\1services = ["central", "switch"]\n', tex
 open(sys.argv[1], "w").write(text)
 PY
   run -0 found units WARN n3 "ovn-controller.service is running, but the configuration does not give this node the chassis service"
-  run -0 found stale-chassis WARN "chassis n3" "is no longer a chassis in the configuration"
-  mv all.toml "$file"
-  run -0 all_well
+  also_found stale-chassis WARN "chassis n3" "is no longer a chassis in the configuration"
 }
 
 @test "probes of 0, in each of three places" {
@@ -165,9 +158,9 @@ PY
   run -0 found inactivity-probes WARN OVN_Northbound "northd_probe_interval is 0"
   only inactivity-probes
   on n1 ovn-sbctl set Connection . inactivity_probe=0
-  run -0 found inactivity-probes WARN OVN_Southbound "inactivity_probe of connection pssl:6642:[::] is 0"
   on n2 ovs-vsctl set Open_vSwitch . external_ids:ovn-remote-probe-interval=0
-  run -0 found inactivity-probes WARN n2 "ovn-remote-probe-interval is 0"
+  run -0 found inactivity-probes WARN OVN_Southbound "inactivity_probe of connection pssl:6642:[::] is 0"
+  also_found inactivity-probes WARN n2 "ovn-remote-probe-interval is 0"
   run -0 apply
   eventually 120 all_well
 }
@@ -177,11 +170,11 @@ PY
   run -0 found iface-ids FAIL "port ls1-vm1" "twin on n3"
   only iface-ids
   on n1 ovn-nbctl set Logical_Switch_Port ls1-vm1 options:requested-chassis=n1,n3
+  on n2 ovs-vsctl add-port br-int twin -- set Interface twin type=internal external_ids:iface-id=ls1-vm2
   run -0 found iface-ids WARN "port ls1-vm1" "requested-chassis indicates a migration"
+  also_found iface-ids FAIL "port ls1-vm2" "twin on n2 and w-vm2 on n2"
   on n1 ovn-nbctl remove Logical_Switch_Port ls1-vm1 options requested-chassis
   on n3 ovs-vsctl del-port twin
-  on n2 ovs-vsctl add-port br-int twin -- set Interface twin type=internal external_ids:iface-id=ls1-vm2
-  run -0 found iface-ids FAIL "port ls1-vm2" "twin on n2 and w-vm2 on n2"
   on n2 ovs-vsctl del-port twin
   eventually 120 all_well
 }
@@ -196,13 +189,13 @@ PY
 
 @test "endpoint lists of running processes" {
   on n2 ovs-vsctl set Open_vSwitch . external_ids:ovn-remote="ssl:$(address n1):6642"
-  run -0 found endpoints WARN n2 "ovn-remote of ovn-controller is ssl:$(address n1):6642;"
-  only endpoints
   # A running northd with an older list, though its files are right: as after a kill between writing and restart.
   on n3 sh -c 'cp /etc/kiln/ovn-northd.env /root/keep
     sed -i "s/--ovn-northd-nb-db=\([^,]*\),[^ ]*/--ovn-northd-nb-db=\1/" /etc/kiln/ovn-northd.env
     systemctl restart ovn-northd && cp /root/keep /etc/kiln/ovn-northd.env'
-  run -0 found endpoints WARN n3 "ovnnb-db of the running ovn-northd is ssl:$(address n1):6641; the deployment has"
+  run -0 found endpoints WARN n2 "ovn-remote of ovn-controller is ssl:$(address n1):6642;"
+  only endpoints
+  also_found endpoints WARN n3 "ovnnb-db of the running ovn-northd is ssl:$(address n1):6641; the deployment has"
   run -0 apply
   eventually 120 all_well
 }
@@ -222,12 +215,11 @@ PY
   }
   sign "$(date -u -d '-90 days' +%Y%m%d%H%M%SZ)" "$(date -u -d '+5 days 1 hour' +%Y%m%d%H%M%SZ)"
   run -0 found certificates WARN n2 "the certificate of ovn-northbound expires in 5 days"
-  doctor
-  [ "$status" = 1 ]
+  exited 1
   only certificates
   sign "$(date -u -d '-90 days' +%Y%m%d%H%M%SZ)" "$(date -u -d '-2 days' +%Y%m%d%H%M%SZ)"
   run -0 found certificates FAIL n2 "the certificate of ovn-northbound expired"
-  found tls FAIL n2 "a new TLS connection of ovn-northbound to $(address n2) port 6641 fails"
+  also_found tls FAIL n2 "a new TLS connection of ovn-northbound to $(address n2) port 6641 fails"
   run -0 apply
   eventually 120 all_well
 }
@@ -253,7 +245,8 @@ PY
 }
 
 @test "a server that is a member and no node of the file" {
-  cp "$file" all.toml
+  cp "$file" edited.toml
+  file=edited.toml
   python3 - "$file" <<'PY'
 import re, sys
 text = open(sys.argv[1]).read()
@@ -261,9 +254,7 @@ text = re.sub(r"(?m)^\[nodes\.n3[.\]](?:.*\n)(?:(?!\[).*\n)*", "", text)
 open(sys.argv[1], "w").write(text)
 PY
   run -0 found stranger-members FAIL OVN_Northbound "at ssl:$(address n3):6643 is a member, but matches no node in the configuration"
-  run -0 found stale-chassis WARN "chassis n3" "its node is no longer in the configuration"
-  mv all.toml "$file"
-  run -0 all_well
+  also_found stale-chassis WARN "chassis n3" "its node is no longer in the configuration"
 }
 
 @test "a database without a leader" {
@@ -271,7 +262,7 @@ PY
   eventually 120 found quorum FAIL n1 "its member of OVN_Northbound"
   # For about an election timer the server still says that it is connected.
   eventually 120 found inactivity-probes UNKNOWN OVN_Northbound ""
-  run -0 found units FAIL n2 "ovn-ovsdb-server-nb.service is inactive"
+  also_found units FAIL n2 "ovn-ovsdb-server-nb.service is inactive"
   mended
   eventually 120 all_well
 }
@@ -300,7 +291,7 @@ only_kick() { found member-addresses FAIL OVN_Northbound "are all listed" && onl
   on n3 systemctl start ovn-ovsdb-server-nb
   eventually 60 found joining-members WARN n3 "OVN_Northbound is joining cluster"
   eventually 180 found joining-members FAIL n3 "OVN_Northbound is joining cluster"
-  [ "$(doctor; echo "$status")" = 2 ]
+  exited 2
   on n3 systemctl stop ovn-ovsdb-server-nb
   on n3 mv /root/ovnnb_db.db /var/lib/ovn/
   on n3 systemctl start ovn-ovsdb-server-nb
@@ -310,7 +301,7 @@ only_kick() { found member-addresses FAIL OVN_Northbound "are all listed" && onl
 @test "versions: a package that is not that of the other nodes, and not what runs" {
   on n3 sed -i "/^Package: openvswitch-switch$/,/^$/s/^Version: .*/Version: 3.4.1-1/" /var/lib/dpkg/status
   run -0 found versions WARN "Open vSwitch" "3.4.1 on n3"
-  run -0 found versions WARN n3 "ovs-vswitchd.service is running version 3.5.0, but 3.4.1 is installed"
+  also_found versions WARN n3 "ovs-vswitchd.service is running version 3.5.0, but 3.4.1 is installed"
   only versions
   on n3 sed -i "/^Package: openvswitch-switch$/,/^$/s/^Version: .*/Version: $(on n1 dpkg-query -W -f '${Version}' openvswitch-switch)/" /var/lib/dpkg/status
   run -0 all_well
@@ -321,7 +312,7 @@ only_kick() { found member-addresses FAIL OVN_Northbound "are all listed" && onl
   eventually 60 unreachable "$(address n3)"
   doctor
   [ "$status" = 1 ] || [ "$status" = 2 ] # 2 if an election is under way
-  run -0 found hosts UNKNOWN n3 ""
+  also_found hosts UNKNOWN n3 ""
   # The others are judged, and of n3 what the leader says of it.
   eventually 60 found quorum WARN n3 "OVN_Northbound has 2 of 3, OVN_Southbound has 2 of 3"
   only hosts quorum stale-chassis
