@@ -49,10 +49,10 @@ load works
   assert_converged
 }
 
-@test "an unmanaged ACL that drops packets is reported, also as the cause of a failed check" {
+# tests/sandbox/drift.bats has the reports of plan, apply, status and doctor about this ACL.
+@test "an unmanaged ACL that drops packets is reported as the cause of a failed check" {
   on n1 ovn-nbctl acl-add ls1 to-lport 2000 'icmp4' drop
   eventually 60 ping_fails n1 vm1 172.16.255.22
-  told "an unmanaged ACL on ls1 drops traffic, and no allow rule has a higher priority: drop, priority 2000, to-lport, icmp4"
   on n1 ovn-nbctl lsp-set-enabled ls1-vm2 disabled
   run -1 kiln verify "$file"
   shows "possible cause: port ls1-vm2 is disabled; logical-switch/ls1 on cluster: an unmanaged ACL on ls1 drops"
@@ -114,7 +114,6 @@ load works
   run -0 kiln plan other.toml --detailed-exitcode
   run -0 apply
   run ! on n3 ip link show br-spare
-  eventually 60 well
   assert_converged
 }
 # with_address ADDRESS: n3 has one more bridge with it, or without one, in other.toml.
@@ -133,6 +132,21 @@ with_address() {
   run -0 apply
   run ! on n3 test -e /etc/systemd/system/kiln-bridge-br-spare.service
   on n3 ip link delete d2
+  assert_converged
+}
+
+# Its final `well` also finds anything that the two scenarios above have left behind.
+@test "a port that leaves the file leaves its bridge, and the deleted link of a workload is recreated" {
+  on n1 ip link delete w-vm1
+  on n1 ip link add d1 type veth peer name d1p
+  on n1 ovs-vsctl add-port br-phys d1 -- set Port d1 "external_ids:kiln-owner=\"lab:bridge/n1/br-phys\""
+  run -2 kiln plan "$file" --detailed-exitcode
+  [[ $output == *"port"*"d1"* ]]
+  [[ $output == *"workload/vm1"* ]]
+  run -0 apply
+  run -0 on n1 ovs-vsctl list-ports br-phys
+  [[ $output != *d1* ]]
+  on n1 ip link delete d1
   eventually 60 well
   assert_converged
 }
@@ -144,19 +158,6 @@ with_address() {
   shows "n3 would lose the encap address *it is on br-phys, and the configuration no longer gives that bridge this address"
   run -3 apply
   cp whole.toml "$file"
-  assert_converged
-}
-
-@test "a port that leaves the file leaves its bridge" {
-  on n1 ip link add d1 type veth peer name d1p
-  on n1 ovs-vsctl add-port br-phys d1 -- set Port d1 "external_ids:kiln-owner=\"lab:bridge/n1/br-phys\""
-  run -2 kiln plan "$file" --detailed-exitcode
-  [[ $output == *"port"*"d1"* ]]
-  run -0 apply
-  run -0 on n1 ovs-vsctl list-ports br-phys
-  [[ $output != *d1* ]]
-  on n1 ip link delete d1
-  eventually 60 well
   assert_converged
 }
 
@@ -175,15 +176,6 @@ with_address() {
 with_port() {
   sed "/^\[nodes\.n1\.bridges/,/^\$/s/^port = .*/port = \"$1\"/" "$file" > other.toml
   run ! diff -q "$file" other.toml
-}
-
-@test "the link of a workload is gone" {
-  on n1 ip link delete w-vm1
-  run -2 kiln plan "$file" --detailed-exitcode
-  [[ $output == *"workload/vm1"* ]]
-  run -0 apply
-  eventually 60 well
-  assert_converged
 }
 
 @test "a kernel without the module, and a bridge of its datapath: nothing is begun" {
