@@ -15,6 +15,7 @@ setup() {
   . "$here/base.sh"
   cd "$BATS_TEST_TMPDIR" || return
   isolate_apt
+  # shellcheck disable=SC2034 # base.sh reads them
   debian_keyring=${keyring:?} debian_archive=file:$PWD/archive
 }
 
