@@ -88,7 +88,8 @@ refused() {
 }
 
 @test "a central whose ports are closed to another works, and doctor tells it" {
-  closed n1 n2 'reject with tcp reset'
+  # Only new connections: without its RAFT connection, n2 would start an election while doctor runs.
+  closed n1 n2 'tcp flags & (syn | ack) == syn reject with tcp reset'
   run -1 kiln doctor "$file"
   shows "WARN n1 n2 cannot connect to $(address n1) port 6643: connection refused"
   open_again
