@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "base/uuid.h"
-#include "model/provider.h"
 #include "model/relay.h"
 #include "ovsdb/operation.h"
 #include "planner/batch_title.h"
@@ -21,7 +20,7 @@ namespace kiln::planner {
 namespace {
 
 /// The current form of a step, or null. After an interrupted run there are several, so this prefers the
-/// closest.
+/// closest. Only the first of them is made from the live facts, and so names the files of the running kiln.
 const Step* find_counterpart(const Step& step, const std::vector<Step>& current) {
   const Step* found = nullptr;
   for (const Step& other : current)
@@ -48,18 +47,19 @@ void add_handshake_guards(Step& step, const Step& current) {
     std::ranges::copy_if(current.guards, std::back_inserter(step.guards), is_handshake);
 }
 
-bool changes_provider_program(const Action& action) {
+bool changes_program_copy(const Action& action) {
   std::string_view path;
   if (const auto* copy = std::get_if<CopyFile>(&action)) path = copy->path;
   if (const auto* mode = std::get_if<SetMode>(&action)) path = mode->path;
   if (const auto* removal = std::get_if<RemoveFile>(&action)) path = removal->path;
-  return path.starts_with(std::string(kProviderProgramDirectory) + '/');
+  return path.starts_with("/usr/local/lib/kiln-");
 }
 
-/// The provider is a copy of the running kiln, and the program that saved the plan may be gone.
-void use_running_program(Step& step, const Step& current) {
-  std::erase_if(step.actions, changes_provider_program);
-  std::ranges::copy_if(current.actions, std::back_inserter(step.actions), changes_provider_program);
+/// The provider and the podman plug-in are copies of kiln, and the one that saved the plan may be gone.
+void use_running_program(std::vector<Action>& saved, const std::vector<Action>& current) {
+  const auto place = std::ranges::find_if(saved, changes_program_copy) - saved.begin();
+  std::erase_if(saved, changes_program_copy);
+  std::ranges::copy_if(current, std::inserter(saved, saved.begin() + place), changes_program_copy);
 }
 
 /// The configuration of a BGP daemon as c310742 wrote it.
@@ -222,7 +222,7 @@ void migrate_step(Step& step, const std::vector<Step>& current, const std::vecto
   if (const Step* counterpart = find_counterpart(step, current)) {
     step.title = counterpart->title;
     add_handshake_guards(step, *counterpart);
-    use_running_program(step, *counterpart);
+    use_running_program(step.actions, std::ranges::find(current, step.id, &Step::id)->actions);
     add_failover_settings(step, *counterpart);
     add_relay_status(step, *counterpart);
   }

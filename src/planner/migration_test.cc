@@ -50,6 +50,14 @@ TEST(Migration, replaces_the_program_of_the_provider_but_no_other_file) {
             step_with({CopyFile{"/other", "/a", "1"}, CopyFile{path, "/b", "2"}}));
 }
 
+TEST(Migration, replaces_the_program_of_the_podman_plug_in_before_the_files_that_call_it) {
+  const auto installing = [](const char* digest) {
+    return step_with({CopyFile{"/usr/local/lib/kiln-podman/kiln", "/a", digest},
+                      WriteFile{"/usr/local/libexec/netavark/kiln", "", 0755}});
+  };
+  EXPECT_EQ(after_migration(installing("1"), installing("2")), installing("2"));
+}
+
 TEST(Migration, adds_the_failover_settings_of_bgp_but_no_other_change) {
   const auto loading = [](const char* text) { return step_with({ConfigureBgp{"frr", text, ""}}); };
   const Step current = loading("router bgp 1\n bgp graceful-restart-disable\n");

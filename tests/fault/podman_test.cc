@@ -2,10 +2,12 @@
 
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "catalog/rows_for_test.h"
 #include "fault/story.h"
+#include "planner/recheck.h"
 
 namespace kiln::test::podman_test {
 namespace {
@@ -34,6 +36,17 @@ TEST(Podman, IsInstalledChangedAndRemovedWhereverKilnIsKilled) {
     EXPECT_GT(killed.kills, 10U) << story.name;
     EXPECT_THAT(killed.wrong, IsEmpty()) << story.name;
   }
+}
+
+TEST(Podman, ThePlanOfAnotherVersionInstallsTheRunningKiln) {
+  Lab lab(with_networks({"ls1"}));
+  const engine::Planned planned = lab.plan();
+  Plan saved = planned.plan;
+  for (Step& step : saved.steps)
+    for (Action& action : step.actions)
+      if (auto* copy = std::get_if<CopyFile>(&action)) copy->sha256 = std::string(64, 'b');
+  ASSERT_NE(saved, planned.plan);
+  EXPECT_EQ(planner::migrated(saved, planned.desired, planned.facts, lab.cluster.random()), planned.plan);
 }
 
 TEST(Podman, ANewPortChangesOnlyTheListOfPorts) {
