@@ -10,13 +10,6 @@ set(KILN_OPTIONS_hot "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:Clang>>:-mllvm
 set(KILN_OPTIONS_cold $<$<CONFIG:Release>:-Oz>)
 set(KILN_OPTIONS_test $<$<CONFIG:Release>:-O0>)
 
-# Under AddressSanitizer, unoptimised layers cost the tests more time than they save the compiler.
-set(KILN_OPTIMISE_LAYERS OFF CACHE BOOL "In an unoptimised build, compile all but the tests with -O1")
-if(KILN_OPTIMISE_LAYERS)
-  list(APPEND KILN_OPTIONS_hot -O1)
-  list(APPEND KILN_OPTIONS_cold -O1)
-endif()
-
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${CMAKE_CURRENT_LIST_DIR}/hot_sources.txt")
 file(STRINGS "${CMAKE_CURRENT_LIST_DIR}/hot_sources.txt" KILN_HOT_SOURCES REGEX "^[^#]")
 list(JOIN KILN_HOT_SOURCES "|" KILN_HOT_SOURCES)
@@ -29,7 +22,7 @@ function(kiln_compile target class) # hot, cold or test
   kiln_precompile(${target} ${class})
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${KILN_UNITY} UNITY_BUILD_BATCH_SIZE 0)
   get_target_property(type ${target} TYPE)
-  if(type STREQUAL "EXECUTABLE" AND (CMAKE_BUILD_TYPE STREQUAL "Release" OR KILN_OPTIMISE_LAYERS)) # once all layers are defined
+  if(type STREQUAL "EXECUTABLE" AND CMAKE_BUILD_TYPE STREQUAL "Release") # once all layers are defined
     cmake_language(EVAL CODE "cmake_language(DEFER DIRECTORY [[${PROJECT_SOURCE_DIR}]] CALL kiln_order_objects ${target})")
   endif()
 endfunction()
