@@ -48,11 +48,17 @@ apt_when_free() { # LOG ARGUMENT…
   done
 }
 
-# Configures and builds, with progress. --fresh, because CMake drops a preset's settings when its compiler has changed.
-build() { # PRESET [TARGET…]
-  local preset=$1 output
+build() { configure "$1" && compile "$@"; } # PRESET [TARGET…]
+
+# --fresh, because CMake drops a preset's settings when its compiler has changed.
+configure() { # PRESET
+  local output
+  output=$(cmake --fresh --preset "$1" 2>&1) || { echo "$output"; return 1; }
+}
+
+compile() { # PRESET [TARGET…]
+  local preset=$1
   shift
-  output=$(cmake --fresh --preset "$preset" 2>&1) || { echo "$output"; return 1; }
   NINJA_STATUS='[%f/%t, %e s] ' cmake --build --preset "$preset" --parallel "$(nproc)" ${1:+--target "$@"}
 }
 

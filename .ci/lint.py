@@ -2,6 +2,7 @@
 """Lints the files that were added after the baseline commit. Older files are exempt, also after a move.
 
     lint.py LINTER... [FILE...]   run clang-tidy, ruff, mypy or shellcheck on all new files, or on the named ones
+    lint.py --changed LINTER...   the same, but compile alone only the C++ files that changed in this round of CI
     lint.py --list                print the new files
 
 A linter that is not installed is a failure.
@@ -15,16 +16,13 @@ import tempfile
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
+from changes import changed_files, git
 from lint_cpp import clang_tidy
 from lint_jobs import Job, output_of, run_jobs
 
 BASELINE = "c31074240868e955a1cb2ee496fece3247b8ed4b"
 # Recorded inputs and outputs are not source code.
 DATA = ("tests/golden/", "tests/fuzz/corpus/", "tests/compat/samples/")
-
-
-def git(*arguments: str, env: dict[str, str] | None = None) -> str:
-    return subprocess.run(["git", *arguments], env=env, check=True, stdout=subprocess.PIPE, text=True).stdout
 
 
 def changes(listing: str) -> Iterator[tuple[str, str, str]]:
@@ -107,13 +105,14 @@ LINTERS: dict[str, tuple[str, Callable[[list[str]], list[Job]]]] = {
 }
 
 
-def lint(linter: str, files: list[str]) -> bool:
+def lint(linter: str, files: list[str], changed: set[str] | None) -> bool:
     program, jobs = LINTERS[linter]
     if not shutil.which(program):
         print(f"{program} is not installed; `./check lint` installs it")
         return False
+    due = [job for job in jobs(files) if changed is None or not job.alone or job.alone in changed]
     # Parallel runs of mypy would share one cache.
-    return run_jobs(linter, jobs(files), 1 if linter == "mypy" else len(os.sched_getaffinity(0)))
+    return run_jobs(linter, due, 1 if linter == "mypy" else len(os.sched_getaffinity(0)))
 
 
 def main(arguments: list[str]) -> int:
@@ -124,7 +123,7 @@ def main(arguments: list[str]) -> int:
         sys.stdout.writelines(f"{file}\n" for file in new_files())
         return 0
     linters = [word for word in arguments if word in LINTERS]
-    named = [word for word in arguments if word not in LINTERS]
+    named = [word for word in arguments if word not in (*LINTERS, "--changed")]
     if not linters:
         print(__doc__, file=sys.stderr)
         return 64
@@ -132,7 +131,8 @@ def main(arguments: list[str]) -> int:
     if unknown := [word for word in named if word not in files]:
         print(f"neither a linter nor a new file (see --list): {' '.join(unknown)}", file=sys.stderr)
         return 64
-    failed = [linter for linter in linters if not lint(linter, named or files)]
+    changed = changed_files() if "--changed" in arguments else None
+    failed = [linter for linter in linters if not lint(linter, named or files, changed)]
     return 1 if failed else 0
 
 

@@ -121,5 +121,5 @@ def clang_tidy(files: list[str]) -> list[Job]:
     for file in sources + headers:
         nearest = file if file in built else max(built, key=lambda source: len(os.path.commonprefix([source, file])))  # noqa: B023
         batches[batch_name(file), built[nearest]].append(file)
-        single.append(alone(file, built[nearest], shared_flags))
+        single.append(alone(file, built[nearest], shared_flags)._replace(alone=file))
     return [batch(members, flags, set(files)) for (_, flags), members in batches.items()] + single

@@ -19,6 +19,7 @@ class Job(NamedTuple):
     inputs: Iterable[str]  # every file that can change the result
     versions: str  # of the tools and libraries
     preparation: tuple[str, ...] = ()  # a command to run first, once for all jobs that name it
+    alone: str = ""  # the C++ file that this job compiles outside its batch
 
 
 @functools.cache

@@ -300,6 +300,8 @@ node_clean() {
     umount "$root" 2>/dev/null || umount -l "$root"
   fi
   rm -rf "/run/systemd/nspawn/propagate/$id-$n" "/run/systemd/nspawn/unix-export/$id-$n"
+  # ./check adds the host's CPU time to the cost of its test.
+  [ -z "${KILN_LAB_CPU_LOG:-}" ] || grep -s '^usage_usec' "$(node_cgroup "$n")/cpu.stat" >> "$KILN_LAB_CPU_LOG" || true
   for cgroup in $(node_cgroups "$n"); do
     for ((i = 0; i < 100; i++)); do   # dying processes hold them for a moment
       [ -d "$cgroup" ] || break

@@ -56,7 +56,7 @@ TEST(Examples, are_valid_without_a_warning) {
   EXPECT_GE(examples().size(), 3U);
 }
 
-TEST(Robustness, survives_examples_cut_at_every_byte) {
+TEST(ExtendedRobustness, survives_examples_cut_at_every_byte) {
   for (const auto& path : examples()) {
     const std::string text = content_of(path);
     for (std::size_t length = 0; length < text.size(); length += kEvery)
@@ -64,7 +64,7 @@ TEST(Robustness, survives_examples_cut_at_every_byte) {
   }
 }
 
-TEST(Robustness, survives_examples_with_changed_bytes) {
+TEST(ExtendedRobustness, survives_examples_with_changed_bytes) {
   std::mt19937 random(20261121);
   const std::string_view bytes = "[]{}=.,\"'\\\n\t#0aZ-_ \x01\x7f\xc3\xff";
   for (const auto& path : examples()) {

@@ -16,7 +16,7 @@ if(KILN_SANITIZE OR CMAKE_CXX_FLAGS_DEBUG MATCHES "-O0")  # ten times slower, ab
 endif()
 gtest_discover_tests(kiln_fault_test TEST_PREFIX "fault/" TEST_FILTER "-*Nightly*:Extended/*" DISCOVERY_TIMEOUT 60
   PROPERTIES LABELS fault TIMEOUT ${timeout})
-# More seeds of the same tests, for ./check rest. They run at idle priority and may wait for minutes.
+# More seeds of the same tests.
 gtest_discover_tests(kiln_fault_test TEST_PREFIX "extended/" TEST_FILTER "Extended/*" TEST_LIST kiln_extended_tests
   DISCOVERY_TIMEOUT 60 PROPERTIES LABELS extended TIMEOUT 1800)
 # With KILN_NIGHTLY=1 in the environment; skipped without.

@@ -2,7 +2,6 @@
 #
 # Backups of both databases are consistent and can be opened, also while others write; rows that were destroyed come
 # back as they were.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

@@ -1,5 +1,4 @@
 # shellcheck shell=bash disable=SC2016,SC2154
-# bats file_tags=often
 #
 # OVN 25.03: two gateway nodes, with BIRD and with FRR, each with a link to each of two peers. The sessions have default
 # settings until the scenario about filters.

@@ -1,7 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154 # what stands in single quotes is for the host to expand
 #
 # Three freshly installed hosts become one OVN deployment from one file; the tests follow in the order of its life.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

@@ -2,7 +2,7 @@
 # examples/cloud.toml on real hosts, with real sockets, a DHCP client and DNS queries.
 # shellcheck disable=SC2016,SC2154 # Perl programs contain `$`; common.bash sets $file and $root
 
-# bats file_tags=often,timed
+# bats file_tags=timed
 load common
 
 # The physical network is the underlay. The host outside is a namespace on VLAN 100 of n3's bridge. n3 also runs the

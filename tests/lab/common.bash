@@ -11,7 +11,6 @@
 #
 # KILN            the binary under test (build/release/kiln)
 # KILN_LAB_LOGS   where journals of failed tests go (/tmp/kiln-lab-logs)
-# KILN_LAB_UNTIL  seconds since 1970: no scenario begins after it
 
 bats_require_minimum_version 1.5.0
 
@@ -24,9 +23,6 @@ logs=${KILN_LAB_LOGS:-/tmp/kiln-lab-logs}
 
 lab() { "$root/lab/lab" "$@"; }
 kiln() { "$KILN" "$@"; }
-
-# (setup_file of bats 1.8 cannot skip; the tests that follow it do.)
-in_time() { [ -z "${BATS_TEST_NAME:-}" ] || [ "$EPOCHSECONDS" -lt "${KILN_LAB_UNTIL:-9999999999}" ] || skip "no time was left"; }
 
 # Brings up this file's lab; the arguments are those of `lab up`. From now on `lab` means it.
 lab_setup() {
@@ -208,7 +204,6 @@ TOML
 
 # Where an operator would be: beside the file. (Variables that setup_file sets do not reach the tests.)
 the_file() {
-  in_time
   cd "$BATS_FILE_TMPDIR" || return
   file=kiln.toml
   export XDG_STATE_HOME=$BATS_FILE_TMPDIR/state # the journal

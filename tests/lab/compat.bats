@@ -1,5 +1,4 @@
 #!/usr/bin/env bats
-# bats file_tags=often
 # The plans that earlier releases saved are applied in their order. See tests/compat/README.md.
 # shellcheck disable=SC2154 # common.bash sets $root, and control_machine sets $as_control
 
@@ -7,7 +6,6 @@ load common
 load ../compat/control
 
 setup() {
-  in_time
   lab_setup --nodes 2
   [ "$(address n1)" = 10.252.0.11 ] # as in the plans; `lab/lab apart` gives every lab this address
   control_machine "$KILN" "$BATS_TEST_TMPDIR"

@@ -1,7 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
 # Chassis whose centrals somebody else runs: n1 is a deployment of its own, n2 and n3 are another file's.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

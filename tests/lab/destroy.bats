@@ -1,7 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
 # `kiln destroy` takes away what kiln made and nothing else, once the cluster's name is said.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

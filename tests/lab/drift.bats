@@ -1,7 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
 # Somebody changed what kiln owns, by hand: the plan shows exactly that, and apply mends it. What others own stays.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

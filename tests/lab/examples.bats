@@ -3,7 +3,6 @@
 # examples/three-nodes.toml and examples/primer.toml on real hosts, with these hosts' addresses and the userspace
 # datapath's bridge; single-node.toml is applied in local.bats.
 # tests/sandbox/saved_plan.bats covers stale and damaged plans.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

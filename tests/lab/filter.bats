@@ -2,7 +2,6 @@
 #
 # docs/guides/acls.md on real hosts: what an ACL drops does not come through, and what one allows does.
 # Real sockets confirm the verdicts of `kiln test`, and `kiln drops` adds up the logs of the nodes.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common
@@ -16,7 +15,7 @@ setup_file() {
 teardown_file() { lab_teardown; }
 setup() {
   the_file
-  export XDG_CACHE_HOME=$root/build/cache # tests/lab/run fetches OVN for the sandbox
+  export XDG_CACHE_HOME=$root/build/cache # the runner fetches OVN for the sandbox
 }
 
 pings() { on n1 ip netns exec vm1 ping -c 1 -W 1 172.16.255.22; }

@@ -3,7 +3,6 @@
 # requests, real traffic and doctor.
 # shellcheck disable=SC2016,SC2154 # scripts for hosts contain `$`; common.bash sets $file
 
-# bats file_tags=often
 load common
 load recovery
 load full_deployment

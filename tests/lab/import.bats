@@ -2,7 +2,6 @@
 #
 # `kiln import` writes the file of what hosts run: of a deployment that kiln has made (n1 to n3) nothing is left to
 # change, and one that was made by hand (n4) becomes kiln's with its rows.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

@@ -3,7 +3,6 @@
 # kiln is killed during a bring-up. Each next apply continues it, and the end state is that of an undisturbed bring-up.
 # Each scenario interrupts one bring-up three times: while kiln prepares the hosts, the databases and the network.
 # tests/fault/kill_sweep_test.cc kills kiln at every action, on fake hosts.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

@@ -9,7 +9,6 @@ setup_file() { lab_setup --nodes 2; }
 
 # A test that fails half way must not fail those after it.
 setup() {
-  in_time
   lab up --nodes 2
   lab heal n1 n2
 }

@@ -2,7 +2,6 @@
 #
 # One run at a time: others are told whose turn it is, a holder that was killed is dead at once, and one that slept past its
 # lease changes nothing any more.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

@@ -19,7 +19,6 @@ setup_file() {
   on n1 sh -c 'umask 077; echo not-a-secret-of-anybody > /root/.kiln-single'
 }
 teardown_file() { lab_teardown; }
-setup() { in_time; }
 
 on_n1() { on n1 sh -c 'cd /root/site && LD_LIBRARY_PATH=/opt/kiln exec /opt/kiln/kiln "$@"' - "$@"; }
 

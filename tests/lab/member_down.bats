@@ -1,7 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
 # A host does not answer: what is known of it is nothing, so that nothing of it is made, changed or removed.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

@@ -1,5 +1,4 @@
 # shellcheck shell=bash disable=SC2016,SC2154
-# bats file_tags=often
 #
 # docs/guides/ci.md, monitoring.md, troubleshooting.md and the schedule of backup.md.
 

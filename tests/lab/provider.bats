@@ -2,7 +2,7 @@
 # The network provider, deployed on two of three nodes, with real traffic.
 # shellcheck disable=SC2016,SC2034,SC2154 # the scripts for hosts contain `$`; clients read OS_*; common.bash sets $file and $root
 
-# bats file_tags=often,timed
+# bats file_tags=timed
 load common
 
 # $lead has the northbound leader and a provider, and loses power. $other has the second provider.

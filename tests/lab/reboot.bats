@@ -2,7 +2,6 @@
 #
 # Hosts reboot, lose their power, and daemons restart: everything comes back without kiln. Then `kiln reboot` reboots the
 # nodes one after the other.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

@@ -2,7 +2,6 @@
 #
 # What kiln must not do, and what it says instead. The hosts are new at first, and deployed halfway through the file.
 # A firewall between centrals is found before there is a database, whichever way it says no, and later too.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

@@ -2,7 +2,7 @@
 #
 # docs/guides/relays.md on real hosts, with RBAC and a firewall. n4 runs only a relay, for zone a (n1). The central
 # node n3 runs the relay of zone b (n2 and n3).
-# bats file_tags=often,timed
+# bats file_tags=timed
 
 # shellcheck source=common.bash
 load common

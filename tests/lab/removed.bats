@@ -200,8 +200,8 @@ traces() {
   [ "$output" = "" ]
   [ "$(roster)" = "kiln-node-n1 kiln-node-n2 kiln-node-n4" ]
   # Again there is nothing to wipe.
-  run -0 apply --purge
-  [[ $output == *"0 changes"* || $output == *"nothing to do"* || $output == *"no change"* ]] || echo "$output"
+  run -0 --separate-stderr apply --purge --json
+  [ "$(field mutations <<< "$output")" = 0 ]
   assert_converged
   delete n3
   assert_converged

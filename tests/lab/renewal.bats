@@ -1,5 +1,4 @@
 # shellcheck shell=bash disable=SC2016,SC2154
-# bats file_tags=often
 #
 # Certificates that are old, as if years had passed: signed anew by a clock that is behind.
 

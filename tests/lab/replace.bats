@@ -1,7 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
 # A node's name, address or system-id changes: the old one goes before the new one comes, never an edit in place.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

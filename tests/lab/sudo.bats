@@ -1,7 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
 # Hosts that let in only a user with sudo, and no root; of one command, and whose start-up files say something.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

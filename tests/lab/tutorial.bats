@@ -7,7 +7,6 @@ load common
 
 setup() {
   [ "$EUID" = 0 ] || skip "labs need root"
-  in_time
   export KILN_LAB_NAME=t-tutorial-$$
   export XDG_STATE_HOME=$BATS_FILE_TMPDIR/state
 }

@@ -1,7 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
 # Where tunnels end: several endpoints on a chassis, other types, and chassis that are cards of other machines.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

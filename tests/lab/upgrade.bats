@@ -1,7 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
 # Three centrals and a chassis go from Debian 13's OVN 25.03 to sid's 26.03 while workloads talk.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

@@ -1,5 +1,4 @@
 # shellcheck shell=bash disable=SC2016,SC2154
-# bats file_tags=often
 #
 # docs/guides/watch.md: the parts that need hosts. The watcher runs in the clone `one`.
 # tests/sandbox/watch.bats has the rest.

@@ -1,7 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
 # Ports and workloads come, move to another host, and leave.
-# bats file_tags=often
 
 # shellcheck source=common.bash
 load common

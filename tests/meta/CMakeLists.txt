@@ -20,9 +20,9 @@ foreach(script assertions drift_cases stored_formats wording)
   set_tests_properties(meta/${script} meta/${script}-self-test PROPERTIES LABELS meta TIMEOUT 120)
 endforeach()
 # Checks of the scripts that CI runs.
-foreach(script install lint runner)
+foreach(script classes install lint runner)
   add_test(NAME meta/${script} COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.py")
   set_tests_properties(meta/${script} PROPERTIES LABELS meta TIMEOUT 600)
 endforeach()
-# It needs the linters that Debian 12 does not have. ./check rest runs it at idle priority.
+# It needs the linters that Debian 12 does not have.
 set_tests_properties(meta/lint PROPERTIES LABELS lint TIMEOUT 1800)

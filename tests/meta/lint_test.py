@@ -19,7 +19,7 @@ target_compile_options(scratch PRIVATE -Werror $<$<CXX_COMPILER_ID:GNU>:-Wno-may
 class Lint(ScratchRepository):
     def setUp(self):
         super().setUp()
-        self.copy(".clang-tidy", "ruff.toml", ".ci/lint_cpp.py", ".ci/lint_jobs.py")
+        self.copy(".clang-tidy", "ruff.toml", ".ci/changes.py", ".ci/lint_cpp.py", ".ci/lint_jobs.py")
         self.write(".gitignore", "build/\n.ci/\n")
         self.write("old.py", OLD)
         self.commit()

@@ -1,250 +1,189 @@
 #!/usr/bin/env python3
-"""Tests tests/lab/run and the closing line of ./check with tiny bats files. No lab is started and nothing is compiled."""
+"""Tests how ./check runs tests and reports their results."""
+import os
+import subprocess
 import unittest
 
-from scratch_repository import ROOT, ScratchRepository
+from scratch_check import ScratchCheck
 
-PAST, FUTURE = "1", "9999999999"
-MAIN_LABS = ["bring_up", "drift", "member_down"]
+WAIT_FOR = 'eventually 60 grep -x {} "$root/build/order"'
 
 
-class Runner(ScratchRepository):
-    def setUp(self):
-        super().setUp()
-        self.copy("check", ".ci/results.py", "tests/lab/run", "tests/lab/common.bash")
-        self.install_script("why_no_lab() { :; }")
-        self.write("bin/cmake", "#!/bin/sh\n")
-        self.write("bin/npm", "#!/bin/sh\n")
-        self.write("lab/lab", '#!/bin/sh\n[ "$1" = apart ] || exit 0\nshift\nexec "$@"\n')
-        self.write("lab/hosts.sh", "")
-        self.write("build/release/kiln", "")
-        self.write("tests/meta/assertions.py", "#!/bin/sh\n")
-        self.write("tests/lab/often.txt", "# comment\nusual.bats\n")
-        self.suite("usual", "true", often=True)
-        self.suite("rare", "true")
-        self.env["KILN_LAB_JOBS"] = "1"
-
-    def install_script(self, overrides):
-        self.write(".ci/install.sh", (ROOT / ".ci/install.sh").read_text() + "install_packages() { :; }\n"
-                   "install_from_conda() { echo conda >> build/tools; }\n" + overrides)
-
-    def suite(self, name, *bodies, often=False, top=""):
-        lines = ["# bats file_tags=often" if often else "", "load common", "teardown() { :; }", top]
-        lines.append(f'setup() {{ in_time; echo {name} >> "$root/build/order"; }}')
-        lines += [f'@test "scenario {number}" {{\n{body}\n}}' for number, body in enumerate(bodies, 1)]
-        self.write(f"tests/lab/{name}.bats", "\n".join(lines) + "\n")
-
-    def expect(self, closing, *command, **env):
-        result = self.call(*(command or ["./check", "lab"]), **env)
-        self.assertEqual(result.stdout.splitlines()[-1], closing, result.stdout)
-        self.assertEqual(result.returncode, 0 if ", 0 failed" in closing else 1, result.stdout)
-        return result.stdout
-
-    def order(self):
-        return (self.root / "build/order").read_text().split()
-
-    def test_often_files_run_first_then_kernel_labs_then_the_most_recently_changed(self):
-        self.write("tests/lab/often.txt", "kernel.bats\nusual.bats\n")
-        self.suite("kernel", "true", often=True, top="# lab up --kernel")
-        self.commit()
-        self.suite("a_middle", "true", top="# lab up --kernel")
-        self.commit()
-        self.suite("z_recent", "true")
-        self.commit()
-        self.suite("uncommitted", "true")
-        self.expect("6 passed, 0 failed, 0 skipped")
-        self.assertEqual(self.order(), ["kernel", "usual", "a_middle", "uncommitted", "z_recent", "rare"])
-
-    def test_other_files_run_beside_a_file_that_needs_a_core_before_a_second_one_does(self):
-        self.write("bin/nproc", "#!/bin/sh\necho 2\n")
-        self.write("tests/lab/often.txt", "first.bats\nsecond.bats\nusual.bats\n")
-        self.suite("first", 'eventually 60 grep -x rare "$root/build/order"', often=True, top="# lab up --kernel")
-        self.suite("second", 'grep -x rare "$root/build/order"', often=True, top="# lab up --kernel")
-        self.expect("4 passed, 0 failed, 0 skipped", KILN_LAB_JOBS="2")
-
+class Scenarios(ScratchCheck):
     def test_skips_are_listed_with_their_reason(self):
-        self.suite("rare", "true", 'skip "no mirror"')
-        output = self.expect("2 passed, 0 failed, 1 skipped")
-        self.assertIn("== skipped: no mirror\n  tests/lab/rare.bats: scenario 2\n", output)
+        self.suite("a", "true", 'skip "no mirror"')
+        output = self.expect("1 passed, 0 failed, 1 skipped", "lab")
+        self.assertIn("== skipped: no mirror\n  tests/lab/a.bats: scenario 2\n", output)
+
+    def test_in_ci_a_lab_may_skip_only_ubuntu(self):
+        self.suite("a", "true", "needs_ubuntu", 'skip "no tool"')
+        output = self.expect("1 passed, 1 failed, 1 skipped", CI="true")
+        self.assertRegex(output, "== skipped: KILN_LAB_UBUNTU_MIRROR is not set.*\n  tests/lab/a.bats: scenario 2\n")
+
+    def test_base_images_are_built_first_and_ubuntu_only_with_a_mirror(self):
+        self.suite("a", top="# lab up --release bookworm\n# lab offer trixie\n# lab up --release noble")
+        bases = ["base", "base --release bookworm", "base --release bookworm --offer trixie"]
+        for mirror, more in (("", []), ("file:/none", ["base --release noble"])):
+            self.write("build/lab-calls", "")
+            self.expect("1 passed, 0 failed, 0 skipped", program="tests/lab/run", KILN_LAB_UBUNTU_MIRROR=mirror)
+            self.assertEqual([call for call in self.read("build/lab-calls").splitlines() if call != "frozen"], bases + more)
+        self.assertFalse((self.root / "build/compiled").exists())
 
     def test_failures_are_listed_with_their_line_and_command(self):
-        self.suite("rare", "[ 1 = 2 ]", "true", "helper 3", "run -0 false", top="helper() { false; }")
-        failed = self.expect("2 passed, 3 failed, 0 skipped").split("== failed")[-1]
+        self.suite("a", "[ 1 = 2 ]", "true", "helper 3", "run -0 false", top="helper() { false; }")
+        failed = self.expect("1 passed, 3 failed, 0 skipped").split("== failed")[-1]
         self.assertIn("scenario 1: line 7: `[ 1 = 2 ]' failed\n", failed)
         self.assertIn("scenario 3: line 13: `helper 3' failed\n", failed)
         self.assertIn("scenario 4: line 16: `run -0 false' failed, expected exit code 0, got 1\n", failed)
 
-    def test_often_files_have_their_own_time_limit(self):
-        output = self.expect("1 passed, 0 failed, 1 skipped", KILN_LAB_UNTIL=PAST, KILN_LAB_OFTEN_UNTIL=FUTURE)
-        self.assertIn("== skipped: no time was left\n  tests/lab/rare.bats", output)
-
-    def test_an_often_file_that_is_dropped_for_time_fails(self):
-        self.expect("0 passed, 1 failed, 2 skipped", KILN_LAB_UNTIL=PAST)
-
-    def test_a_skipped_scenario_of_an_often_file_fails(self):
-        self.suite("usual", "true", "skip", often=True)
-        self.expect("1 passed, 1 failed, 1 skipped", "tests/lab/run", "./tests/lab/usual.bats")
-
-    def test_an_often_file_that_is_untagged_or_deleted_stops_the_run(self):
-        self.suite("usual", "true")
-        self.assertIn("-tests/lab/usual.bats", self.expect("0 passed, 1 failed, 2 skipped", "./check", "all"))
-        (self.root / "tests/lab/usual.bats").unlink()
-        self.expect("0 passed, 1 failed, 1 skipped", "./check", "all")
+    def test_a_file_that_would_pass_on_retry_fails(self):
+        self.suite("a", '[ -e "$root/build/tried" ] || { touch "$root/build/tried"; false; }')
         self.expect("0 passed, 1 failed, 0 skipped")
 
-    def test_a_file_that_would_pass_on_retry_fails(self):
-        self.suite("rare", '[ -e "$root/build/tried" ] || { touch "$root/build/tried"; false; }')
-        self.expect("1 passed, 1 failed, 0 skipped")
-
     def test_scenarios_behind_a_failed_setup_fail(self):
-        self.suite("rare", "true", "true", top="setup_file() { false; }")
-        self.expect("1 passed, 2 failed, 0 skipped")
+        self.suite("a", "true", "true", top="setup_file() { false; }")
+        self.expect("0 passed, 2 failed, 0 skipped")
 
     def test_a_failed_teardown_fails(self):
-        self.suite("rare", "true", top="teardown_file() { false; }")
-        self.expect("2 passed, 1 failed, 0 skipped")
+        self.suite("a", "true", top="teardown_file() { false; }")
+        self.expect("1 passed, 1 failed, 0 skipped")
 
-    def test_a_file_that_was_never_started_fails(self):
+    def test_a_file_that_was_never_started_or_has_no_scenario_fails(self):
+        self.suite("a")
         self.write("lab/lab", "#!/bin/sh\n")
+        self.write("tests/sandbox/b.bats", "")
+        self.row("tests/sandbox/b.bats")
         self.expect("0 passed, 2 failed, 0 skipped")
 
     def test_a_run_in_which_everything_is_skipped_fails(self):
-        self.expect("0 passed, 1 failed, 1 skipped", "./check", "lab", "tests/lab/rare.bats", KILN_LAB_UNTIL=PAST)
+        self.suite("a", "skip")
+        self.expect("0 passed, 1 failed, 1 skipped")
 
-    def test_a_failed_build_closes_with_a_failure(self):
-        self.write("bin/cmake", "#!/bin/sh\nexit 1\n")
-        self.expect("0 passed, 1 failed, 0 skipped")
+    def test_without_a_lab_its_scenarios_are_skipped_and_fail_in_ci(self):
+        self.override("why_no_lab() { echo the lab needs root; }")
+        self.suite("a", "true", "true")
+        self.suite("b", tier="sandbox")
+        self.assertIn("== skipped: the lab needs root\n  tests/lab/a.bats", self.expect("1 passed, 0 failed, 2 skipped"))
+        self.expect("1 passed, 2 failed, 0 skipped", CI="true")
+        self.assertFalse((self.root / "build/lab-calls").exists())
 
-    def without_a_lab(self):
-        """Replaces every tool of a full ./check by one that logs its name, on a machine that cannot run the lab."""
-        self.install_script("why_no_lab() { echo the lab needs root; }")
-        for name in MAIN_LABS:
-            self.suite(name, "true")
-        for tool in ("bin/clang-format-19", "bin/shellcheck", ".ci/lint.py", "packaging/deb", "tests/packaging/run",
-                     "tests/meta/spelling.py", "tests/meta/taplo", "tests/meta/pipelines"):
-            self.write(tool, f"#!/bin/sh\necho {tool} >> build/tools\n")
-        self.write("tests/sandbox/run", "#!/bin/sh\nprintf 'passed\\tscenario\\ta.bats\\tone\\n' >> $KILN_LAB_RESULTS\n")
-        self.write("tests/guests/run", '#!/bin/sh\necho "guests$1" >> build/tools\n')
-        self.write("lab/lab", "#!/bin/sh\necho lab/lab >> build/tools\nexit 1\n")
-        self.write("CMakePresets.json", """{"version": 6,
-            "configurePresets": [{"name": "release", "binaryDir": "build/release"}],
-            "testPresets": [{"name": "release", "configurePreset": "release"},
-                            {"name": "asan", "configurePreset": "release"}]}""")
-        self.write("build/release/CTestTestfile.cmake", "".join(
-            f'add_test({label} sh -c "echo {label} >> ../tools")\nset_tests_properties({label} PROPERTIES LABELS {label})\n'
-            for label in ("meta", "fault", "unit", "lint", "extended")))
-
-    def test_without_a_lab_everything_else_runs_and_the_lab_is_listed(self):
-        self.without_a_lab()
-        result = self.call("./check", "all", CI="")
-        self.assertEqual(result.returncode, 0, result.stdout)
-        self.assertEqual(result.stdout.splitlines()[-1], "3 passed, 0 failed, 5 skipped")
-        self.assertRegex(result.stdout, r"== skipped: the lab needs root\n(.*\n){3}.*rare.bats.*\n.*usual.bats")
-        tools = set((self.root / "build/tools").read_text().split())
-        self.assertLessEqual({"meta", "fault", "extended", "unit", ".ci/lint.py", "packaging/deb", "tests/packaging/run"}, tools)
-        self.assertLessEqual({"guests--main", "guests--rest"}, tools)
-        self.assertNotIn("lab/lab", tools)
-
-    def test_without_a_lab_ci_fails(self):
-        self.without_a_lab()
-        result = self.call("./check", "all", CI="true")
-        self.assertEqual(result.returncode, 1, result.stdout)
-        self.assertIn("lab scenarios of the main job: FAILED", result.stdout)
-
-    def test_the_default_run_needs_neither_conda_nor_npm(self):
-        self.without_a_lab()
-        self.expect("1 passed, 0 failed, 3 skipped", "./check")
-        tools = set((self.root / "build/tools").read_text().split())
-        self.assertLessEqual({"meta", "fault", "unit"}, tools)
-        self.assertEqual(tools & {"conda", "lint", "tests/meta/taplo", "tests/meta/pipelines"}, set())
-
-    def test_a_failed_part_stops_the_default_run(self):
-        self.without_a_lab()
-        self.write("tests/meta/spelling.py", "#!/bin/sh\nexit 1\n")
-        self.expect("0 passed, 1 failed, 3 skipped", "./check")
-        self.assertFalse((self.root / "build/tools").exists())
-
-    def test_a_build_that_fails_in_the_background_stops_the_default_run(self):
-        self.without_a_lab()
-        self.write("bin/cmake", "#!/bin/sh\necho no compiler\nexit 1\n")
-        output = self.expect("0 passed, 1 failed, 3 skipped", "./check")
-        self.assertIn("no compiler", output)
-        self.assertNotIn("unit and golden tests", output)
-
-    def test_a_failed_part_ends_the_build_in_the_background(self):
-        self.without_a_lab()
-        self.write("bin/cmake", "#!/bin/sh\nexec flock build/building sh -c ': > build/began; exec sleep 600'\n")
-        self.write("tests/meta/spelling.py", "#!/bin/sh\nuntil [ -e build/began ]; do sleep 0.1; done\nexit 1\n")
-        self.expect("0 passed, 1 failed, 3 skipped", "./check")
-        self.assertEqual(self.call("flock", "--wait", "60", "build/building", "true").returncode, 0)
-
-    def test_a_sandbox_run_that_fails_in_the_background_fails_the_default_run(self):
-        self.without_a_lab()
-        self.write("tests/sandbox/run", "#!/bin/sh\nexit 1\n")
-        self.assertIn("sandbox scenarios on one release: FAILED", self.expect("0 passed, 1 failed, 3 skipped", "./check"))
-
-    def test_a_guest_run_that_fails_in_the_background_fails_the_default_run(self):
-        self.without_a_lab()
-        self.write("tests/guests/run", "#!/bin/sh\nexit 1\n")
-        self.assertIn("guest scenarios on one release: FAILED", self.expect("1 passed, 1 failed, 3 skipped", "./check"))
-
-    def test_failures_and_skips_in_the_background_of_the_rest_are_reported(self):
-        self.without_a_lab()
-        self.write("tests/meta/pipelines", "#!/bin/sh\necho NOT CHECKED: no actionlint\n")
-        self.write("packaging/deb", "#!/bin/sh\necho no cpack\nexit 1\n")
-        output = self.expect("2 passed, 1 failed, 3 skipped", "./check", "rest")
-        for text in ("no cpack\n", "== skipped: no actionlint\n", "== failed\n  package\n"):
-            self.assertIn(text, output)
-        self.assertIn("extended", (self.root / "build/tools").read_text().split())
-
-    def with_a_lab(self):
-        working_lab = (self.root / "lab/lab").read_text()
-        self.without_a_lab()
-        self.write("lab/lab", working_lab)
-
-    def test_ci_runs_each_lab_file_once(self):
-        self.with_a_lab()
-        self.copy(".ci/run")
-        self.expect("4 passed, 0 failed, 0 skipped", ".ci/run")
-        self.assertEqual(self.order(), [*MAIN_LABS, "usual", "rare"])
-
-    def test_ci_may_have_no_time_for_any_optional_file_but_none_may_fail(self):
-        self.with_a_lab()
-        rest = ("./check", "rest")
-        output = self.expect("3 passed, 0 failed, 1 skipped", *rest, CI="true", KILN_LAB_UNTIL=PAST, KILN_LAB_OFTEN_UNTIL=FUTURE)
-        self.assertIn("== skipped: no time was left\n  tests/lab/rare.bats", output)
-        self.suite("rare", "false")
-        self.expect("3 passed, 1 failed, 0 skipped", *rest, CI="true")
-        self.suite("rare", 'skip "no mirror"')
-        self.expect("3 passed, 1 failed, 1 skipped", *rest, CI="true")
-
-    def sandbox_file(self, text):
-        self.copy("tests/sandbox/run")
-        self.write("tests/sandbox/a.bats", text)
-
-    def test_the_parts_of_the_sandbox_tier_cover_each_scenario_and_release_once(self):
-        self.sandbox_file("".join(f'# bats test_tags={tag}\n@test "{tag}" {{\necho {body} >> build/order\n}}\n' for tag, body in (
-            ("other", "plain"), ("extended", "extended"), ("each-release", "$KILN_OVN_RELEASES"))))
-        for part in ("--main", "--rest"):
-            self.expect("2 passed, 0 failed, 0 skipped", "tests/sandbox/run", part)
-        self.assertEqual(self.order(), ["plain", "25.03", "extended", "23.03", "26.03"])
+    def test_the_variants_of_a_sandbox_file_cover_each_scenario_and_release_once(self):
+        self.write("tests/classes.txt", "")
+        self.write("tests/sandbox/a.bats", "".join(
+            f'# bats test_tags={tag}\n@test "{tag}" {{\necho {body} >> build/order\n}}\n'
+            for tag, body in (("other", "plain"), ("smoke", "smoke"), ("extended", "extended"),
+                              ("each-release", "$KILN_OVN_RELEASES"))))
+        self.expect("3 passed, 0 failed, 0 skipped", "--main", program="tests/sandbox/run")
+        self.expect("2 passed, 0 failed, 0 skipped", "--rest", program="tests/sandbox/run")
+        self.assertEqual(self.order(), ["plain", "25.03", "smoke", "extended", "23.03", "26.03"])
+        self.expect("5 passed, 0 failed, 0 skipped", "sandbox")
 
     def test_a_sanitizer_report_fails_a_file_whose_scenarios_pass(self):
-        self.sandbox_file('# bats test_tags=sanitizer\n@test "a" {\neval "$ASAN_OPTIONS"; echo overflow > "$log_path.1"\n}\n')
-        self.assertIn("overflow", self.expect("1 passed, 1 failed, 0 skipped", "tests/sandbox/run", "--sanitizer"))
+        self.suite("a", 'eval "$ASAN_OPTIONS"; echo overflow > "$log_path.1"', top="# bats file_tags=sanitizer", tier="sandbox")
+        self.assertIn("overflow", self.expect("1 passed, 1 failed, 0 skipped", "--sanitizer", program="tests/sandbox/run"))
 
-    def test_skipped_ctest_tests_are_listed(self):
-        self.write("tests/meta/spelling.py", "#!/bin/sh\n")
+    def test_the_results_of_guests_count_and_none_is_a_failure(self):
+        self.write("tests/guests/a_test.py", "")
+        self.row("tests/guests/a_test.py")
+        self.write("tests/guests/run", "#!/bin/sh\nprintf 'passed\\tscenario\\ta\\tone\\n' >> $KILN_LAB_RESULTS\n")
+        self.expect("1 passed, 0 failed, 0 skipped")
+        self.write("tests/guests/run", "#!/bin/sh\n")
+        self.expect("0 passed, 1 failed, 0 skipped")
+
+
+class Scheduling(ScratchCheck):
+    def test_static_checks_start_first_then_timed_labs_then_the_most_expensive(self):
+        self.part("busy")
+        self.suite("cheap")
+        self.suite("dear", cost=2)
+        self.suite("timed", top="# bats file_tags=timed")
+        self.part("static", load="static")
+        self.expect("5 passed, 0 failed, 0 skipped")
+        self.assertEqual(self.order(), ["static", "timed", "dear", "cheap", "busy"])
+
+    def test_other_labs_run_beside_a_timed_one_but_busy_tests_do_not(self):
+        self.suite("timed", WAIT_FOR.format("ordinary") + '\nrun ! grep busy "$root/build/order"', top="# lab up --kernel")
+        self.suite("ordinary", WAIT_FOR.format("timed"))
+        self.suite("busy", tier="sandbox")
+        self.expect("3 passed, 0 failed, 0 skipped", KILN_LAB_JOBS="4")
+
+    def test_a_failed_test_does_not_stop_the_others(self):
+        self.part("a", "false", cost=2)
+        self.part("b", "echo NOT CHECKED: no tool", load="background")
+        self.part("c")
+        output = self.expect("1 passed, 1 failed, 1 skipped")
+        self.assertIn("== skipped: no tool\n  b\n", output)
+        self.assertIn("== failed\n  a: it ended with status 1\n", output)
+
+    def test_a_failed_build_fails_the_tests_that_need_it(self):
+        self.override("compile() { echo no compiler; false; }")
+        self.suite("a", tier="sandbox")
+        self.assertIn("no compiler", self.expect("0 passed, 3 failed, 0 skipped", "sandbox"))
+        self.assertEqual(self.order(), [])
+
+    def test_a_failed_static_check_ends_the_build_and_the_default_run(self):
+        self.override("compile() { flock build/building sh -c ': > build/began; exec sleep 600'; }")
+        self.part("a", "until [ -e build/began ]; do sleep 0.1; done; false", load="static")
+        self.part("b", load="busy kiln")
+        self.assertIn("== skipped: the run was stopped\n", self.expect("0 passed, 1 failed, 2 skipped", KILN_LAB_JOBS="2"))
+        self.assertEqual(self.call("flock", "--wait", "60", "build/building", "true").returncode, 0)
+
+    def test_the_cost_includes_a_daemon_which_ends_with_its_test(self):
+        self.write("spin.py", "import time\nwhile time.process_time() < 1: pass\nopen('build/spun', 'w')\ntime.sleep(600)\n")
+        self.part("a", "setsid -f flock build/daemon python3 spin.py\nuntil [ -e build/spun ]; do sleep 0.1; done\n"
+                  'echo usage_usec 100000000 >> "$KILN_LAB_CPU_LOG"', cost="~7")
+        if os.geteuid() or "cgroup2" not in self.read("/proc/self/mounts"):
+            print("\nNOT CHECKED: costs are measured only as root, with cgroup2")
+            self.skipTest("no cgroup")
+        self.expect("1 passed, 0 failed, 0 skipped")
+        self.assertEqual(self.call("flock", "--nonblock", "build/daemon", "true").returncode, 0)
+        self.assertEqual(self.call("./check", "costs", "--update").returncode, 0)
+        self.assertRegex(self.read("tests/classes.txt"), r"^a +core +10[1-9]\n$")
+
+
+class Programs(ScratchCheck):
+    def test_each_googletest_case_runs_with_its_file_and_variant(self):
+        sources = {"src/a/x_test.cc": 'TEST(X, passes) {}\nTEST(X, skips) { GTEST_SKIP() << "no tool"; }\n'
+                                      "TEST(X, DISABLED_old) {}\nTEST(ExtendedX, fails) { FAIL(); }\n",
+                   "src/a/y_test.cc": "TEST(Y, crashes) { abort(); }\n",
+                   "src/a/cases.h": "TEST(Z, has_no_row) {}\n",
+                   "src/a/unbuilt_test.cc": "TEST(W, passes) {}\n"}
+        for path, text in sources.items():
+            self.write(path, text)
+        self.row("src/a/x_test.cc")
+        (self.root / "build/release/src/a").mkdir(parents=True)
+
+        def build(*paths):
+            subprocess.run(["clang++-19", "-include", "gtest/gtest.h", "-xc++", "-", "-lgtest_main", "-lgtest", "-o",
+                            "build/release/src/a/kiln_a_test"], cwd=self.root, text=True, check=True,
+                           input="".join(f'#line 1 "{path}"\n{sources[path]}' for path in paths))
+
+        build("src/a/x_test.cc", "src/a/y_test.cc")
+        output = self.expect("1 passed, 0 failed, 2 skipped", "src/a/x_test.cc:")
+        self.assertIn("== skipped: no tool\n  src/a/x_test.cc", output)
+        self.assertIn("== skipped: it is disabled in the source\n  src/a/x_test.cc: X.DISABLED_old", output)
+        self.assertIn("ExtendedX.fails: src/a/x_test.cc:4", self.expect("0 passed, 1 failed, 0 skipped", "src/a/x_test.cc:extended"))
+        self.expect("0 passed, 1 failed, 0 skipped", "src/a/y_test.cc")
+        self.assertIn("add the file to its CMakeLists.txt", self.expect("0 passed, 1 failed, 0 skipped", "src/a/unbuilt_test.cc"))
+        build("src/a/x_test.cc", "src/a/cases.h")
+        self.assertIn("has cases in src/a/cases.h", self.expect("0 passed, 1 failed, 0 skipped", "src/a/x_test.cc:"))
+
+    def test_ctest_runs_the_tests_of_a_script_and_each_needs_a_row(self):
         self.write("CMakePresets.json", """{"version": 6, "configurePresets": [{"name": "release", "binaryDir": "build/release"}],
             "testPresets": [{"name": "release", "configurePreset": "release"}]}""")
-        self.write("build/release/CTestTestfile.cmake", r"""
-            add_test(shard printf "src/a_test.cc:7: Skipped\\nno tool\\n")
-            add_test(script echo "NOT CHECKED: no shell")
-            add_test(code sh -c "echo no counters && exit 77")
-            set_tests_properties(code PROPERTIES SKIP_RETURN_CODE 77)""")
-        output = self.expect("2 passed, 0 failed, 3 skipped", "./check", "quick")
-        for listed in ("no tool\n  shard: a_test.cc:7", "no shell\n  script", "no counters\n  code"):
-            self.assertIn(f"== skipped: {listed}\n", output)
+        self.write("tests/meta/a.sh", '#!/bin/sh\necho "$2"\nexit "$1"\n')
+        script = self.root / "tests/meta/a.sh"
+        self.write("build/release/CTestTestfile.cmake", f"""
+            add_test(note {script} 0 "NOT CHECKED: no shell")
+            add_test(code {script} 77 "no counters")
+            set_tests_properties(code PROPERTIES SKIP_RETURN_CODE 77)
+            add_test(fails {script} 1)
+            add_test(forgotten true)""")
+        self.row("tests/meta/a.sh")
+        self.part("list", ".ci/ctests.py")
+        output = self.expect("1 passed, 2 failed, 2 skipped")
+        for text in ("no shell\n  tests/meta/a.sh", "no counters\n  tests/meta/a.sh: code", "CTest's forgotten is not listed"):
+            self.assertIn(text, output)
 
 
 if __name__ == "__main__":

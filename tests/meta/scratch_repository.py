@@ -12,7 +12,7 @@ ROOT = Path(__file__).resolve().parents[2]
 class ScratchRepository(unittest.TestCase):
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        # The run that started this test must not pass on its time limits or its results file.
+        # The run that started this test must not pass on its variables.
         self.env = {"PATH": f"{self.root}/bin:{os.environ['PATH']}", "HOME": str(self.root / "build"), "LANG": "C.UTF-8"}
         self.commits = 0
         self.write(".gitignore", "build/\n")

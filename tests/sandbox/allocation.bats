@@ -15,6 +15,7 @@ network() {
 addresses() { ovn-nbctl --bare --format=csv --columns=name,addresses list Logical_Switch_Port | sort; }
 ip_of() { ovn-nbctl lsp-get-addresses "$1" | cut -d' ' -f2; }
 
+# bats test_tags=smoke
 @test "ports keep their addresses while others come and go" {
   network 10.0.1.0/28 'ports."m[1-6]" = {}'
   run -0 kiln plan --full
@@ -38,6 +39,7 @@ ip_of() { ovn-nbctl lsp-get-addresses "$1" | cut -d' ' -f2; }
   ovn-nbctl --bare --columns=records list DNS | grep -Fw "a7.s.internal=$(ip_of s-a7)"
 }
 
+# bats test_tags=smoke
 @test "a renamed port keeps its address, a manual edit is undone, and an unmanaged address is skipped" {
   network 10.0.1.0/29 'ports.old = {}'
   run -0 apply

@@ -14,7 +14,7 @@ acl() { printf '[port-groups.%s.acls.%s]\ndirection = "%s"\npriority = %s\nmatch
 line_of() { grep -nF "$1" "$file" | cut -d: -f1; }
 commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@example.org commit -qm networks; }
 
-# bats test_tags=each-release,sanitizer
+# bats test_tags=each-release,sanitizer,smoke
 @test "the example passes on each release, and nothing is left behind" {
   for release in "${releases[@]}"; do
     kiln sandbox fetch --ovn "$release"
@@ -31,6 +31,7 @@ commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@
   [ -z "$(ls "$TMPDIR")" ]
 }
 
+# bats test_tags=smoke
 @test "a failed check names its ACL in every format" {
   check web/web1 db/db1 'tcp = 22'
   line=$(line_of '[port-groups.db.acls.default]')
@@ -50,6 +51,7 @@ commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@
   shows "192.0.2.6* db/db1 (10.0.2.21) udp/4711 allowed by ACL db/hole"
 }
 
+# bats test_tags=smoke
 @test "a denial covers the way through a VIP" {
   check 198.51.100.7 web/web2 'tcp = 8443' deny
   run -1 kiln test
@@ -62,6 +64,7 @@ commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@
   shows "partly allowed: it works with web/web1*dropped by ACL web/second"
 }
 
+# bats test_tags=smoke
 @test "a reply or an ARP request that is dropped is a denial" {
   check web/web1 web/web2 'udp = 53'
   cp "$file" base.toml
@@ -153,6 +156,7 @@ commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@
   shows 'cannot decide: the gateway chassis `n*` is not a node'
 }
 
+# bats test_tags=smoke
 @test "trace lists the hops by their names in the configuration" {
   run -0 kiln trace web/web2 198.51.100.7 tcp/443
   shows "switch web *router edge *route edge/default *NAT rule edge/web *switch public *Reply:*allowed"
@@ -160,6 +164,7 @@ commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@
   shows "names several ports"
 }
 
+# bats test_tags=smoke
 @test "the BGP example reaches the outside through its uplink" {
   cp "$root/examples/bgp.toml" "$file"
   run -0 kiln trace ls1/vm1 198.51.100.7 tcp/443 --ovn 25.03

@@ -13,6 +13,7 @@ setup() {
 
 commit() { git init -q && git add "$file" && git -c user.name=test -c user.email=test@example.org commit -qm "Before"; }
 
+# bats test_tags=smoke
 @test "a network that loses its SNAT loses the internet" {
   add 'checks = [{ from = "b/b1", to = "198.51.100.7", tcp = 443 }]'
   commit
@@ -107,6 +108,7 @@ EDITS
   grep -q 'echo requests to the addresses of routers from b/b1$' <<< "$output"
 }
 
+# bats test_tags=smoke
 @test "a floating IP that moves to another tenant with the same addresses is listed" {
   add 'switches.t = { subnet = "10.0.1.0/24", router = "q", ports.t1.ip = "10.0.1.11" }' 'routers.r.floating-ips = { "203.0.113.11" = "a/a1" }' \
     "$(sed 's/routers.r/routers.q/; s/113.2/113.3/' <<< "$uplink")"

@@ -59,6 +59,7 @@ life_cycle() {
 
 # bats test_tags=extended
 @test "every kind is applied and destroyed on OVN 23.03" { life_cycle 23.03; }
+# bats test_tags=smoke
 @test "every kind is applied and destroyed on OVN 25.03" { life_cycle 25.03; }
 # bats test_tags=extended
 @test "every kind is applied and destroyed on OVN 26.03" { life_cycle 26.03; }
@@ -202,6 +203,7 @@ sys.exit(min(gaps) < 0 or max(gaps) == 0)' "$1"
   [ "$(ovn-nbctl get Load_Balancer web ip_port_mappings)" = '{}' ]
 }
 
+# bats test_tags=smoke
 @test "an exclusive switch keeps its configured and adopted ACLs, and loses the others" {
   network_applied
   ovn-nbctl acl-add ls1 to-lport 10 'tcp.dst == 23' drop -- acl-add ls1 to-lport 20 ip4 allow
@@ -259,6 +261,7 @@ import_changes_only_marks() {
   import_changes_only_marks
 }
 
+# bats test_tags=smoke
 @test "import leaves out rows that a configuration cannot have, and says why" {
   existing_ovn
   ovn-nbctl ls-add a -- ls-add b -- acl-add a to-lport 1 'tcp.dport == 1' allow -- acl-add a to-lport 2 tcp allow \

@@ -17,7 +17,7 @@ has_file() { compgen -G "$TMPDIR/kiln-sandbox-*/$1"; }
 # The stopped chassis is in the directory 1, and the witness in 2.
 is_failing_over() { has_file 2/ovn-controller.pid && ! has_file 1; }
 
-# bats test_tags=each-release,sanitizer
+# bats test_tags=each-release,sanitizer,smoke
 @test "OVN moves the gateway on each release, and nothing is left behind" {
   for release in "${releases[@]}"; do
     kiln sandbox fetch --ovn "$release"

@@ -56,6 +56,7 @@ rest_of_apply() { cat <&5 >> apply.log; }
   [ "$(their_rows)" = "$before" ]
 }
 
+# bats test_tags=smoke
 @test "of two runs that start together, each succeeds or changes nothing" {
   for round in 1 2 3 4 5 6; do
     many_ports 600 $((round * 1000))

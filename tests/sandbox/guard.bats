@@ -126,6 +126,7 @@ rows_are() {
   ovn-nbctl get Logical_Switch_Port a-a2 name
 }
 
+# bats test_tags=smoke
 @test "the guard also works with --sandbox" {
   typo
   sed -i /^safety/d "$file"
@@ -143,7 +144,7 @@ rows_are() {
   shows "kiln sandbox fetch"
 }
 
-# bats test_tags=sanitizer
+# bats test_tags=sanitizer,smoke
 @test "a rollback restores exactly the rows of the run, and keeps another writer's" {
   before=$(rows)
   risky_change

@@ -75,6 +75,7 @@ applied_unchanged() {
   run -1 grep kiln-kept-mac <(ovn-nbctl list Logical_Switch_Port -- list Logical_Router_Port)
 }
 
+# bats test_tags=smoke
 @test "without allocated addresses, a rename keeps the MAC addresses of ports, gateways and DHCP servers" {
   configure <<< $'[switches.s]\nsubnet = "10.0.1.0/24"\nports.a.ip = "10.0.1.5"'
   run -0 apply
@@ -157,6 +158,7 @@ applied_unchanged() {
   assert_converged
 }
 
+# bats test_tags=smoke
 @test "the plan lists the bound ports that lose a value, with the key that keeps it" {
   network() { configure <<< $'[routers.r]\n[switches.s]\nrouter = "r"\nports.idle = {}\n'"subnet = \"$1\""$'\n'"$2"; }
   network 10.0.1.0/24 'ports.a = {}'

@@ -42,6 +42,7 @@ reported() {
 }
 healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
 
+# bats test_tags=smoke
 @test "an unknown address set is refused, accepted once it exists, and reported when it disappears" {
   strict
   without_southbound
@@ -96,6 +97,7 @@ healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
   [[ $output != *warning* ]]
 }
 
+# bats test_tags=smoke
 @test "a gateway on an unknown chassis fails, and status and report show the active one" {
   gateway sandbx
   add '[load-balancers.web.vips]' '"203.0.113.80:80" = "172.16.255.11:80,172.16.255.22:80"' '[routers.edge]' 'load-balancers = ["web"]'

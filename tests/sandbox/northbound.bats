@@ -15,6 +15,7 @@ setup() {
 global_keys() { ovn-nbctl get NB_Global . external_ids; }
 commit() { git add -A . && git -c user.name=test -c user.email=test@example.org commit -qm "$1"; }
 
+# bats test_tags=smoke
 @test "apply, the inspecting commands and destroy leave the other manager's rows alone" {
   run -0 apply
   assert_converged
@@ -53,6 +54,7 @@ commit() { git add -A . && git -c user.name=test -c user.email=test@example.org 
   done
 }
 
+# bats test_tags=smoke
 @test "a saved plan is applied, and refused when stale" {
   kiln plan -o first.plan
   run -0 kiln apply first.plan
@@ -96,6 +98,7 @@ commit() { git add -A . && git -c user.name=test -c user.email=test@example.org 
   [[ $(global_keys) != *kiln-lease=* ]]
 }
 
+# bats test_tags=smoke
 @test "restore brings back this configuration's rows and nothing else" {
   apply
   uuid=$(ovn-nbctl get Logical_Switch_Port web-web1 _uuid)
@@ -133,6 +136,7 @@ commit() { git add -A . && git -c user.name=test -c user.email=test@example.org 
   [ "$(ports)" = "guest theirs-1 web-web1 web-web2" ]
 }
 
+# bats test_tags=smoke
 @test "import writes a configuration that adopts the rows" {
   run -0 kiln import --northbound "$OVN_NB_DB" --name taken imported.toml
   run -0 kiln apply --auto-approve imported.toml
@@ -150,6 +154,7 @@ commit() { git add -A . && git -c user.name=test -c user.email=test@example.org 
   [ "$output" = update ] # the other manager's rows are adopted; nothing is created or removed
 }
 
+# bats test_tags=smoke
 @test "watch reverts drift and writes metrics" {
   export one_way=1
   git init -q .

@@ -67,6 +67,7 @@ cloud_init() {
   PYTHONPATH=$home/usr/lib/python3/dist-packages /usr/bin/python3 "$home/usr/bin/cloud-init" "$@"
 }
 
+# bats test_tags=smoke
 @test "the list has the live addresses, and the node and state of each port" {
   [ "$(field web/web1 state)" = '"pending"' ]
   apply_with_history
@@ -133,6 +134,7 @@ assert len(rows) == 11 and {"'=1+1/a,b;'=c\"d'e\\f#g", "web/web1"} <= {row["port
 PYTHON
 }
 
+# bats test_tags=smoke
 @test "with pins, an offline list and a rebuild give the live addresses" {
   apply_with_history
   live_addresses > first

@@ -4,6 +4,7 @@
 
 load provider
 
+# bats test_tags=smoke
 @test "the sandbox needs no configuration, and what the CLI makes carries the right traffic" {
   own_directory
   serve --sandbox --ovn 25.03

@@ -46,7 +46,7 @@ has_status() { [ "$(curl --silent --output /dev/null --write-out '%{http_code}' 
   grep -Ev '^kiln_provider_retries_total 0$' <(curl --silent "https://$first:9696/metrics") | grep ^kiln_provider_retries_total
 }
 
-# bats test_tags=sanitizer
+# bats test_tags=sanitizer,smoke
 @test "without its database the server answers 503, and then recovers" {
   tls_cluster
   OVN_NB_DB=$remotes provider_configuration 'auth = "none"' > "$file"

@@ -7,7 +7,7 @@ load provider
 status_of() { curl --silent --output body --write-out '%{http_code}' "$@"; }
 has_status() { [ "$(status_of "${@:2}")" = "$1" ]; }
 
-# bats test_tags=sanitizer
+# bats test_tags=sanitizer,smoke
 @test "tokens expire, are revoked, and hold on every server; no secret is logged" {
   provider 'token-lifetime = "2s"'
   export OTHER_PROVIDER=$address
@@ -97,7 +97,7 @@ sso_login() {
   has_status 502 -H "X-Auth-Token: other" "$api/v2.0/networks"
 }
 
-# bats test_tags=sanitizer
+# bats test_tags=sanitizer,smoke
 @test "TLS needs version 1.2, and a new certificate needs no restart" {
   existing_ovn
   at=127.$((SRANDOM % 250 + 1)).0.2

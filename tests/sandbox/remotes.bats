@@ -28,6 +28,7 @@ refused() {
   shows "$(remote_of "$follower") - unknown unreachable"
 }
 
+# bats test_tags=smoke
 @test "status and doctor show the members and the client certificate" {
   apply
   run -0 kiln status

@@ -25,6 +25,7 @@ without() {
   awk -v pattern="^\\\\[($pattern)\\\\]" '/^\[/ { gone = $0 ~ pattern } !gone' whole.toml > "$file"
 }
 
+# bats test_tags=smoke
 @test "an apply that exceeds the deletion limit deletes nothing" {
   without 'switches.ls1.ports.p[2-7]'
   run -0 kiln plan "$file"
@@ -57,6 +58,7 @@ without() {
   assert_converged
 }
 
+# bats test_tags=smoke
 @test "a protected port and its switch stay when they are removed from the configuration" {
   without 'switches.ls1.ports.p[2-7]'
   apply --allow-delete=6

@@ -29,6 +29,7 @@ probes() { kiln test --json | jq '[.checks[].probes[]] | length'; }
   done
 }
 
+# bats test_tags=smoke
 @test "one tenant among many that reaches another's database fails the check" {
   shape hub 12
   sed -i 's|{ from = "@t5app", tcp = 5432 }|&, { from = "@t9web", tcp = 6000 }|' "$file"

@@ -28,6 +28,7 @@ overtake() {
   sed "s,$OVN_NB_DB,unix:$TMPDIR/slow.sock," "$file" > "$1"
 }
 
+# bats test_tags=smoke
 @test "an uplink cannot take the address of the provider's router, and a VIP on its port is reported" {
   serve
   [ "$("${client[@]}" gateway 203.0.113.2) $("${client[@]}" port 10.0.0.7)" = "201 201" ]
@@ -104,6 +105,7 @@ overtake() {
   shows "warning: *port-loses-gateway"
 }
 
+# bats test_tags=smoke
 @test "an apply that the provider overtakes writes no duplicate" {
   serve
   overtake slow.toml web-web2 "${client[@]}" port 10.0.0.12

@@ -15,7 +15,7 @@ acl() { printf '[port-groups.%s.acls.%s]\ndirection = "%s"\npriority = %s\nmatch
 policy() { printf '[routers.%s.policies.%s]\npriority = %s\nmatch = "%s"\naction = "%s"\n%s\n' "$@" >> "$file"; }
 named() { echo "ACL $1/$2 (kiln.toml:$(grep -nF "[port-groups.$1.acls.$2]" "$file" | cut -d: -f1))"; }
 
-# bats test_tags=each-release
+# bats test_tags=each-release,smoke
 @test "a request that matches an allow and a drop of one priority is undecided on each release" {
   acl db ssh to-lport 1000 'outport == @db && (ip4.src == $web_ip4 || ip6.src == $web_ip6) && tcp.dst == 22' allow-related
   check web/web1 db/db1 'tcp = 22'

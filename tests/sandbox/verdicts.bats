@@ -34,7 +34,7 @@ verdict_is() {
   verdict_is allow 198.51.100.7 a/a1 'tcp = 22'
 }
 
-# bats test_tags=each-release
+# bats test_tags=each-release,smoke
 @test "a denial covers link-local addresses" {
   add 'switches.c.subnet = "fd00:1::/64"' 'switches.c.ports."c[1-2]" = {}'
   acl c apart to-lport 9 'ip6.src == fd00:1::/64' drop
@@ -334,7 +334,7 @@ switches_in_a_row() {
   shows bridge
 }
 
-# bats test_tags=each-release
+# bats test_tags=each-release,smoke
 @test "dhcp, resolve and size pass only if a guest would get its answer" {
   add "$uplink" 'routers.r.floating-ips = { "203.0.113.11" = "b/b1" }' 'switches.a.dns-servers = "198.51.100.53"' \
     'switches.d = { subnet = ["10.0.4.0/24", "fd00:4::/64"], router = "r", ports.d1 = {} }' \

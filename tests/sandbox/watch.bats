@@ -36,6 +36,7 @@ two_applies_everything() {
   git -C two pull -q
 }
 
+# bats test_tags=smoke
 @test "an unchanged state is notified once, and metrics are written" {
   run -0 pass one
   notified ok
