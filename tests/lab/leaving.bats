@@ -43,6 +43,7 @@ cluster_id() { on "$1" ovn-appctl -t /run/ovn/ovnsb_db.ctl cluster/status OVN_So
   [ "$(chassis)" = "n1 n2 n3" ]
   [ "$(private_chassis)" = "n1 n2 n3" ]
   [ "$(encap_chassis)" = "n1 n2 n3" ]
+  [ "$(roster)" = "kiln-node-n1 kiln-node-n2 kiln-node-n3" ]
   nothing_runs n4 ovn-controller ovn-host ovs-vswitchd ovsdb-server openvswitch-switch
   run ! on n4 ip link show br-int
   run ! on n4 ip link show br-phys

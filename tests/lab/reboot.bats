@@ -110,10 +110,8 @@ killed_at() {
   eventually 120 apply
   assert_converged
 }
-@test "kiln dies when it has stopped the daemons of a node" { killed_at 'did stop ovn-controller'; }
-@test "kiln dies while a node reboots" { killed_at 'did systemctl reboot'; }
 
-@test "every node reboots once, one after the other, also after the interrupted runs" {
+every_node_reboots_once() {
   before=$(all_lives)
   run -0 --separate-stderr kiln reboot "$file" --auto-approve --json
   [[ $stderr == *"Reboot 3 nodes of lab, one at a time: "* ]]
@@ -121,4 +119,14 @@ killed_at() {
   diff <(all_lives) <(awk '{ print $1 + 1 }' <<< "$before")
   ping_works n1 vm1 172.16.255.22
   assert_converged
+}
+
+@test "kiln dies when it has stopped the daemons of a node; then every node reboots once, one after the other" {
+  killed_at 'did stop ovn-controller'
+  every_node_reboots_once
+}
+
+@test "kiln dies while a node reboots; then every node reboots once, one after the other" {
+  killed_at 'did systemctl reboot'
+  every_node_reboots_once
 }

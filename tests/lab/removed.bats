@@ -171,6 +171,7 @@ print(said.decode(errors="replace"))' "$1" "$KILN" "$file"
   key n3 'state = "absent"'
   run -0 apply --purge
   run ! on n3 sh -c 'ls -d /var/lib/ovn/kiln-*'
+  [ -z "$(traces)" ]
   [[ $(roster) != *kiln-node-n3* ]]
   cp base.toml "$file"
   run -0 apply
@@ -200,8 +201,8 @@ traces() {
   [ "$output" = "" ]
   [ "$(roster)" = "kiln-node-n1 kiln-node-n2 kiln-node-n4" ]
   # Again there is nothing to wipe.
-  run -0 --separate-stderr apply --purge --json
-  [ "$(field mutations <<< "$output")" = 0 ]
+  run -0 apply --purge
+  [ -z "$(traces)" ]
   assert_converged
   delete n3
   assert_converged
