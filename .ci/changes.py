@@ -42,7 +42,16 @@ def changed_files() -> set[str]:
         before = raised[1]
     else:
         return set(project_files())
-    return {*listed("diff", "--name-only", "--no-renames", before), *untracked_files()}
+    return changed_since(before)
+
+
+def changed_since(commit: str) -> set[str]:
+    return {*listed("diff", "--name-only", "--no-renames", commit), *untracked_files()}
+
+
+def modification_times() -> dict[str, int]:
+    """Unlike the state of the tree, these also show an edit that was reverted."""
+    return {path: Path(path).stat().st_mtime_ns for path in project_files()}
 
 
 def tree_state() -> str:
@@ -55,6 +64,7 @@ def tree_state() -> str:
 
 def states_since(commit: str) -> set[str]:
     """The states of a clean work tree at the commit and at each later one up to HEAD."""
-    if subprocess.run(["git", "merge-base", "--is-ancestor", "--end-of-options", commit, "HEAD"], check=False).returncode:
+    is_ancestor = ["git", "merge-base", "--is-ancestor", "--end-of-options", commit, "HEAD"]
+    if subprocess.run(is_ancestor, capture_output=True, check=False).returncode:
         sys.exit(f"error: {commit} is not a commit in the history of HEAD")
     return set(git("rev-list", "--abbrev-commit", "--abbrev=12", "HEAD", "--not", f"{commit}^@").split())

@@ -34,7 +34,7 @@ def passed_in_full(outcome: Outcome) -> bool:
 
 
 def record_cost(outcome: Outcome) -> None:
-    if outcome.cpu is not None and not outcome.failed:
+    if outcome.cpu is not None and passed_in_full(outcome):
         append(COSTS, test=outcome.job.name, cpu=round(outcome.cpu, 1))
 
 
@@ -46,8 +46,8 @@ def record_release(outcome: Outcome, state: str) -> None:
     append(RELEASE, test=outcome.job.name, commit=state, passed=passed_in_full(outcome), records=outcome.records)
 
 
-def release_passes(states: set[str]) -> dict[str, tuple[str, list[Record]]]:
-    """The tests whose last run was at one of these states and passed without a skip, each with that state and its results."""
+def release_passes() -> dict[str, tuple[str, list[Record]]]:
+    """The tests whose last run passed without a skip, each with the state of the tree and its results."""
     last = {entry["test"]: entry for entry in entries(RELEASE)}
     return {name: (entry["commit"], [Record(*fields) for fields in entry["records"]])
-            for name, entry in last.items() if entry["passed"] and entry["commit"] in states}
+            for name, entry in last.items() if entry["passed"]}

@@ -12,6 +12,7 @@ A test has one of these names:
     PART             a function in .ci/parts
 """
 import ast
+import functools
 import re
 from collections.abc import Iterator
 from enum import Enum, auto
@@ -53,9 +54,10 @@ class Test(NamedTuple):
             return Tier.PART
         if self.path.endswith(("/", "_test.cc")):
             return Tier.GTEST
+        if self.path == "tests/packaging/archive.bats":
+            return Tier.ARCHIVE
         if self.path.endswith(".bats"):
-            directories = {"tests/sandbox": Tier.SANDBOX, "tests/packaging": Tier.ARCHIVE}
-            return directories.get(top_directory(self.path).rstrip("/"), Tier.LAB)
+            return Tier.SANDBOX if self.path.startswith("tests/sandbox/") else Tier.LAB
         return Tier.GUESTS if self.path.startswith("tests/guests/") else Tier.CTEST
 
     @property
@@ -126,12 +128,21 @@ def tests_in(path: str) -> list[Test]:
     return [file, Test(path, "asan"), Test(path, "fuzz")] if path.endswith("_fuzz.cc") else [file]
 
 
+@functools.cache
+def meta_helpers() -> set[str]:
+    """The modules in tests/meta that are not tests: those that another one imports, and the report of ./check coverage."""
+    text = "\n".join(file.read_text(errors="replace") for file in Path("tests/meta").glob("*.py"))
+    return {"coverage", *re.findall(r"^(?:from|import) (\w+)", text, re.M)}
+
+
 def is_test_file(path: str) -> bool:
-    return path.endswith((".bats", "_test.cc", "_test.py", "_fuzz.cc")) and not path.endswith("_for_test.cc")
+    if script := re.fullmatch(r"tests/meta/([^/]+)\.py", path):
+        return script[1].endswith("_test") or script[1] not in meta_helpers()
+    return bool(re.search(r"(\.bats|(?<!_for)_test\.cc|_fuzz\.cc|_test\.py|/test_\w+\.py)$", path))
 
 
 def all_tests() -> list[Test]:
-    """Leaves out the scripts that only CTest knows by name. The part `ctest-list` checks that the table has those."""
+    """Leaves out other files that CTest runs. The part `ctest-list` checks that the table has those."""
     parts = re.findall(r"^part_(\w+)\(\)", Path(".ci/parts").read_text(), re.M)
     files = [test for path in project_files() if is_test_file(path) for test in tests_in(path)]
     return sorted({*files, *(Test(part.replace("_", "-")) for part in parts)})

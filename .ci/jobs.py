@@ -64,9 +64,17 @@ class Jobs:
                              for name in scenario_names(test.text()) or [""]]
             return
         job = Job(test.name, [], Load.BUSY, cost=self.table.cost(test))
+        describe: dict[Tier, Callable[[Job, Test, str], None]]
         describe = {Tier.PART: self.part, Tier.GTEST: self.gtest, Tier.CTEST: self.ctest, Tier.SANDBOX: self.sandbox,
                     Tier.GUESTS: self.guests, Tier.LAB: self.lab, Tier.ARCHIVE: self.archive}
         describe[test.tier](job, test, self.default_preset if test.preset == "release" else test.preset)
+        self.tests[job] = test
+
+    def add_guests_with_options(self, arguments: list[str]) -> None:
+        """One job for tests/guests/run, which selects the scenarios and releases itself."""
+        test = Test("tests/guests/run")
+        job = Job(test.name, [], Load.ALONE, cost=600)
+        self.guests(job, test, self.default_preset, arguments)
         self.tests[job] = test
 
     def all(self) -> list[Job]:
@@ -102,7 +110,8 @@ class Jobs:
 
     def ctest(self, job: Job, test: Test, preset: str) -> None:
         if test.variant == "fuzz":
-            job.command, job.load = [PARTS, "fuzz", Path(test.path).name.removesuffix("_fuzz.cc")], Load.BUSY
+            job.command, job.load = [PARTS, "fuzz", Path(test.path).name.removesuffix("_fuzz.cc")], Load.ALONE
+            job.cost = float(os.environ.get("KILN_FUZZ_SECONDS") or job.cost)
             job.after = self.needs.built(preset, Path(test.path).stem)
             return
         report = job.log.with_suffix(".results")
@@ -124,11 +133,11 @@ class Jobs:
         if test.variant == "extended" and re.search(r"\btofu\b", test.text()):
             job.after += self.needs.tools("opentofu")
 
-    def guests(self, job: Job, test: Test, preset: str) -> None:
+    def guests(self, job: Job, test: Test, preset: str, arguments: list[str] | None = None) -> None:
         report = job.log.with_suffix(".results")
         releases, option = (OTHER_RELEASES, "--rest") if test.variant else ((MAIN_RELEASE,), "--main")
         job.command = ["env", f"KILN={self.needs.kiln(preset)}", f"KILN_LAB_RESULTS={report}",
-                       "tests/guests/run", option, "--jobs=1", test.path]
+                       "tests/guests/run", *(arguments or [option, "--jobs=1", test.path])]
         job.read = lambda _: read_records(report)
         job.after = self.packages(test, "tests/guests") + self.needs.built(preset, "kiln") + self.needs.ovn(preset, *releases)
 

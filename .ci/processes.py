@@ -59,9 +59,11 @@ def ends_within(process: subprocess.Popen[bytes], seconds: float) -> bool:
     return process.returncode is not None
 
 
-def wait_for(process: subprocess.Popen[bytes], limit: float, stop: threading.Event) -> Ending:
+def wait_for(process: subprocess.Popen[bytes], limit: float, yields_to: threading.Event | None, stop: threading.Event) -> Ending:
     deadline = time.monotonic() + limit
     while not stop.is_set() and time.monotonic() < deadline:
+        if yields_to and yields_to.is_set():
+            deadline = time.monotonic() + limit
         if ends_within(process, 0.2):
             return Ending(f"it ended with status {process.returncode}" if process.returncode else "", None)
     os.killpg(process.pid, signal.SIGINT)
@@ -72,8 +74,11 @@ def wait_for(process: subprocess.Popen[bytes], limit: float, stop: threading.Eve
     return Ending(f"it did not end within {limit / 60:.0f} minutes", None, stop.is_set())
 
 
-def run(command: list[str], log: Path, lock: Path, limit: float, idle: bool, stop: threading.Event) -> Ending:
-    """Runs the command in its own session. `limit` is in seconds, and only catches a command that hangs."""
+def run(command: list[str], log: Path, lock: Path, limit: float, yields_to: threading.Event | None,
+        stop: threading.Event) -> Ending:
+    """Runs the command in its own session. `limit` is in seconds, and only catches a command that hangs.
+
+    With `yields_to`, the command has the lowest priority, and the limit does not apply while that event is set."""
     hosts = log.with_suffix(".hosts")  # the hosts of a lab have their own cgroups, and report here
     hosts.unlink(missing_ok=True)
     group = create_cgroup(lock)
@@ -82,9 +87,9 @@ def run(command: list[str], log: Path, lock: Path, limit: float, idle: bool, sto
     environment = ["env", "--default-signal=INT,QUIT", f"KILN_LAB_CPU_LOG={hosts.resolve()}"]
     try:
         with log.open("w") as output:
-            process = subprocess.Popen([*enter, *(IDLE if idle else []), *environment, *command], stdin=subprocess.DEVNULL,
-                                       stdout=output, stderr=output, start_new_session=True)
-        ending = wait_for(process, limit, stop)
+            process = subprocess.Popen([*enter, *(IDLE if yields_to else []), *environment, *command],
+                                       stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True)
+        ending = wait_for(process, limit, yields_to, stop)
         return ending._replace(cpu=cpu_seconds(group / "cpu.stat", hosts)) if group else ending
     finally:
         if group:

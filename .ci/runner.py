@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import NoReturn
 
 import history
-from changes import changed_files, current_round, states_since, tree_state
+from changes import changed_files, changed_since, current_round, modification_times, states_since, tree_state
 from inventory import Test, Tier, all_tests, is_test_file, tests_in
 from jobs import Jobs
 from progress import run_jobs
@@ -70,13 +70,14 @@ def named(table: Table, words: list[str], variants: Container[str] = USUAL_VARIA
         wanted = [test.variant] if ":" in word else variants
         found = [each for each in known if each.path == test.path and each.variant in wanted]
         if not found:
-            misuse(f"`{word}` is neither a test file nor a row of {PATH}")
+            misuse(f"unknown option `{word}`" if word.startswith("-") else
+                   f"`{word}` is neither a row of {PATH} nor the path of a test file from the project's root")
         tests += found
     return tests
 
 
 def listing(heading: str, tests: list[Test]) -> str:
-    names = " ".join(test.name.removeprefix("tests/") for test in tests)
+    names = " ".join(test.name for test in tests)
     lines = textwrap.wrap(names, 130, initial_indent="  ", subsequent_indent="  ", break_on_hyphens=False)
     return "\n".join([f"\n== not in this run: {heading}", *lines, ""]) if tests else ""
 
@@ -94,37 +95,53 @@ def check_classes(table: Table, classes: list[str], of_round: bool = False) -> i
             notes += listing(f"`./check {other.replace('-', ' ')}`", tests) if other not in classes else ""
     else:
         others = Counter(row.test_class.partition("-")[0] for row in table.by_test.values() if row.test_class not in classes)
-        notes = f"\n== not in this run, by class in {PATH}\n" + "".join(f"  {name}: {n} tests\n" for name, n in others.items())
+        notes = f"\n== not in this run: the other tests of {PATH}\n"
+        notes += "".join(f"  {name}: {count}\n" for name, count in sorted(others.items()))
     jobs = start(table, table.tests(*classes) + changed)
     return run_jobs(jobs.all(), jobs.not_run, stop_early="core" in classes, notes=notes)
 
 
 def check_release(table: Table, words: list[str]) -> int:
     require_sound(table)
-    state = tree_state()
+    state, times = tree_state(), modification_times()
     states = {state}
     if words[:1] == ["--fresh"]:
         history.RELEASE.unlink(missing_ok=True)
         words = words[1:]
-    elif words[:1] == ["--since"] and len(words) > 1:
+    elif words == ["--since"]:
+        misuse("--since needs a commit")
+    elif words[:1] == ["--since"]:
         states |= states_since(words[1])
         words = words[2:]
     again = named(table, words, {test.variant for test in table.by_test})
-    passes = history.release_passes(states)
-    kept = {test: passes[test.name] for test in table.by_test if test.name in passes and test not in again}
+    passes = {name: result for name, result in history.release_passes().items() if result[0] in states}
+    edits = {commit: changed_since(commit) for commit in {commit for commit, _ in passes.values()} - {state}}
+
+    def still_holds(test: Test, commit: str) -> bool:
+        reads_all_sources = test.tier == Tier.PART and table.by_test[test].test_class != "release"
+        return commit == state or not (reads_all_sources or test.path in edits[commit])
+
+    kept = {test: passes[test.name] for test in table.by_test
+            if test.name in passes and test not in again and still_holds(test, passes[test.name][0])}
     counts = Counter(commit for commit, _ in kept.values())
-    notes = "".join(f"\n== {count} tests passed in an earlier run at {commit}; see {history.RELEASE}\n"
-                    for commit, count in counts.items())
-    print(f"{notes}release check at {state}: {len(table.by_test) - len(kept)} tests to run".lstrip(), flush=True)
+    notes = "".join(f"\n== passed in an earlier run at {commit}: {count} of the tests\n" for commit, count in counts.items())
+    print(f"{notes}release check at {state}; tests to run: {len(table.by_test) - len(kept)}".lstrip())
+    if "+" in state:
+        print("the work tree has uncommitted or untracked files, so passes count only while those stay the same")
+    if other := sorted({commit for commit, _ in history.release_passes().values()} - states):
+        print(f"passes at {', '.join(other)} do not count; `./check release --since COMMIT` keeps those of a commit")
+    notes += f"\n== {history.RELEASE} has each result; `./check release` continues with the tests that have not passed\n"
+    sys.stdout.flush()
     jobs = start(table, (test for test in table.by_test if test not in kept))
 
     def finished(outcome: Outcome) -> None:
         history.record_cost(outcome)
         if outcome.job.load not in PREPARATIONS:
-            history.record_release(outcome, state if tree_state() == state else "edited during the run")
+            history.record_release(outcome, state if modification_times() == times else "edited during the run")
 
     earlier = [record for _, records in kept.values() for record in records]
-    return run_jobs(jobs.all(), earlier + jobs.not_run, notes=notes, finished=finished)
+    impossible = [record._replace(outcome="failed") for record in jobs.not_run]
+    return run_jobs(jobs.all(), earlier + impossible, notes=notes, finished=finished)
 
 
 def quick_tests(table: Table) -> list[Test]:
@@ -144,7 +161,9 @@ def check_coverage(table: Table, words: list[str]) -> int:
     profiles = Path("build/coverage/profiles").resolve()
     shutil.rmtree(profiles, ignore_errors=True)
     os.environ["LLVM_PROFILE_FILE"] = f"{profiles}/%c%m.profraw"
-    jobs = start(table, quick_tests(table) + ([] if words == ["quick"] else tier_tests(table, "lab", words)), "coverage")
+    extended = [test for test in all_tests() if test.tier == Tier.GTEST and test.variant == "extended"]
+    labs = [] if words == ["quick"] else tier_tests(table, "lab", words)
+    jobs = start(table, quick_tests(table) + extended + labs, "coverage")
     report = Job("coverage", ["tests/meta/coverage.py", "build/coverage"], Load.BUSY, jobs.all())
     return run_jobs([*jobs.all(), report], jobs.not_run, finished=lambda outcome: print(
         report.log.read_text() if outcome.job is report and not outcome.failed else "", end=""))
@@ -183,14 +202,18 @@ def main(arguments: list[str]) -> int:
             return check_classes(table, ["core", "always"], of_round=True)
         case ["always"]:
             return check_classes(table, ["always"])
-        case ["share", *number]:
-            if (share := "-".join(["share", *number])) not in table.shares:
+        case [first, *_] if first == "share" or first.startswith("share-"):
+            if (share := "-".join(arguments)) not in table.shares:
                 misuse(f"name a share from 1 to {len(table.shares)}")
             return check_classes(table, [share])
         case ["release", *words]:
             return check_release(table, words)
         case ["quick"]:
             return run(start(table, [Test("spelling"), *quick_tests(table)]))
+        case ["guests", *words] if any(word.startswith("-") for word in words):
+            jobs = start(table, [])
+            jobs.add_guests_with_options(words)
+            return run(jobs, verbose=True)
         case ["lab" | "sandbox" | "guests" as directory, *words]:
             return run(start(table, tier_tests(table, directory, words)), verbose=bool(words))
         case ["--built", "lab" | "sandbox" as directory, *words]:
@@ -211,8 +234,9 @@ def main(arguments: list[str]) -> int:
             return run(start(table, tests), verbose=True)
         case ["costs"] | ["costs", "--update"]:
             return show_costs(table, update=len(arguments) == 2)
-        case _:
-            return run(start(table, named(table, arguments)), verbose=True)
+        case ["main" | "often" | "core" | "rest" | "all" | "always" | "quick" | "lint" | "tidy" | "builds" | "costs", *_]:
+            misuse(f"{arguments[0]} does not take `{' '.join(arguments[1:])}`")
+    return run(start(table, named(table, arguments)), verbose=True)
 
 
 def prepare_environment() -> None:

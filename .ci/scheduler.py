@@ -30,13 +30,13 @@ class Load(Enum):
     TIMED = auto()  # a whole core, and no busy job beside it: a lab that counts lost packets, or has hosts with a kernel
     LAB = auto()  # one slot
     BUSY = auto()  # one slot; it can keep a core busy
-    ALONE = auto()  # all slots
     BUILD = auto()  # all cores in the background; a failure fails the jobs that come after it
     PARALLEL = auto()  # all cores in the background
     BACKGROUND = auto()  # one core in the background
+    ALONE = auto()  # the whole machine
 
 
-SLOTS = {Load.SETUP: 1, Load.STATIC: 1, Load.TIMED: 2, Load.LAB: 1, Load.BUSY: 1, Load.ALONE: 1000}
+SLOTS = {Load.SETUP: 1, Load.STATIC: 1, Load.TIMED: 2, Load.LAB: 1, Load.BUSY: 1}
 BACKGROUND_CORES = {Load.BUILD: CORES, Load.PARALLEL: CORES, Load.BACKGROUND: 1}
 PREPARATIONS = (Load.SETUP, Load.BUILD)
 
@@ -91,7 +91,7 @@ def records_of(job: Job, problem: str) -> list[Record]:
     return records
 
 
-def execute(job: Job, idle: bool, stop: threading.Event) -> Outcome:
+def execute(job: Job, yields_to: threading.Event | None, stop: threading.Event) -> Outcome:
     lock = LOGS / f"{file_name(job.lock or job.name)}.lock"
     with lock.open("w") as held:
         fcntl.flock(held, fcntl.LOCK_EX)
@@ -102,8 +102,8 @@ def execute(job: Job, idle: bool, stop: threading.Event) -> Outcome:
             command = job.command() if callable(job.command) else job.command
         except CannotRun as error:
             return not_run(job, "failed", str(error))
-        limit = (3600 if job.load in BACKGROUND_CORES else 1200) + 10 * job.cost
-        ending = processes.run(command, job.log, lock, limit * (3 if job.load in PREPARATIONS else 1), idle, stop)
+        limit = (7200 if job.load in (*PREPARATIONS, Load.PARALLEL) else 1200) + 10 * job.cost
+        ending = processes.run(command, job.log, lock, limit, yields_to, stop)
         if ending.stopped:
             return not_run(job, "skipped", "the run was stopped")
         return Outcome(job, records_of(job, ending.problem), time.monotonic() - began, ending.cpu)
@@ -112,6 +112,7 @@ def execute(job: Job, idle: bool, stop: threading.Event) -> Outcome:
 class Scheduler:
     def __init__(self, jobs: list[Job], started: Callable[[Job], None]) -> None:
         self.stop = threading.Event()  # set it to interrupt the running jobs and skip the others
+        self.foreground = threading.Event()  # set while a job has a slot
         self.started = started
         self.slots = int(os.environ.get("KILN_LAB_JOBS") or 2 * CORES)
         self.waiting = sorted(jobs, key=lambda job: (job.load.value, -job.cost))
@@ -125,6 +126,8 @@ class Scheduler:
 
     def fits(self, job: Job, ready: list[Job]) -> bool:
         running = [other.load for other in self.running.values()]
+        if Load.ALONE in (job.load, *running):
+            return not running
         if job.load in BACKGROUND_CORES:
             if job.load != Load.BUILD and any(other.load == Load.BUILD for other in self.waiting):
                 return False  # other jobs wait for the build
@@ -149,7 +152,8 @@ class Scheduler:
                 future = pool.submit(not_run, job, "failed", f"not run, because `{failed[0]}` failed")
             elif self.fits(job, ready):
                 self.started(job)
-                future = pool.submit(execute, job, self.has_scenarios and job.load in BACKGROUND_CORES, self.stop)
+                is_idle = self.has_scenarios and job.load in BACKGROUND_CORES
+                future = pool.submit(execute, job, self.foreground if is_idle else None, self.stop)
             else:
                 continue
             self.waiting.remove(job)
@@ -165,6 +169,10 @@ class Scheduler:
                 while self.waiting or self.running:
                     while self.start_next(pool):
                         pass
+                    if any(job.load in SLOTS for job in self.running.values()):
+                        self.foreground.set()
+                    else:
+                        self.foreground.clear()
                     for future in wait(self.running, return_when=FIRST_COMPLETED).done:
                         job = self.running.pop(future)
                         self.done[job] = future.result()

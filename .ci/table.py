@@ -89,6 +89,9 @@ class Table:
                 yield f"{PATH}:{row.line}: error: there is no test {row.test.name}; delete or rename the row"
             elif row.cost == 0:
                 yield f"{PATH}:{row.line}: error: {row.test.name} has no cost; write its CPU seconds, at least 0.1"
+        with_setup = {row.test_class for row in self.rows if row.test.path == SETUP}
+        for test_class in sorted({row.test_class for row in self.by_test.values()} - with_setup - {"release"}):
+            yield f"{PATH}: error: {test_class} has no cost for its setup; add a row `{SETUP} {test_class} SECONDS`"
         for test_class, budget in BUDGETS.items():
             if self.minutes(test_class) > budget:
                 yield (f"{PATH}: error: {test_class} costs {self.minutes(test_class):.2f} CPU minutes, over its budget of "

@@ -157,7 +157,7 @@ node_power_on() {
       fd=${fd##*/}
       case $fd in 0 | 1 | 2 | 255) ;; *) exec {fd}>&- ;; esac
     done
-    exec setsid env -i PATH="$PATH" KILN_LAB_DIR="$labs" \
+    exec setsid env -i PATH="$PATH" KILN_LAB_DIR="$labs" KILN_LAB_CPU_LOG="${KILN_LAB_CPU_LOG:-}" \
       "$here/lab" --name "$name" _life "$n" < /dev/null >> "$d/console.log" 2>&1
   ) &
 }

@@ -25,7 +25,10 @@ class Table(ScratchCheck):
         files = {
             "tests/lab/a.bats": ("", [""]),
             "tests/new/a.bats": ("", [""]),
-            "tests/meta/a_test.py": ("", [""]),
+            "tests/meta/a_test.py": ("from helper import a\n", [""]),
+            "tests/meta/helper.py": ("", []),
+            "tests/meta/glossary.py": ("", [""]),
+            "tests/new/test_a.py": ("", [""]),
             "tests/sandbox/a.bats": ("# bats test_tags=each-release,sanitizer,smoke\n", ["", ":smoke", ":extended", ":asan", ":tsan"]),
             "tests/sandbox/b.bats": ("# bats file_tags=extended\n", [":extended"]),
             "tests/guests/a_test.py": (GUESTS, [""]),
@@ -47,7 +50,7 @@ class Table(ScratchCheck):
         self.row("tests/lab/gone.bats")
         self.row("tests/lab/a.bats:extended")
         self.write("tests/classes.txt", self.read("tests/classes.txt") + "usual always 1\n")
-        self.refused(":1: error: usual is also on line 5", ":2: error: tests/lab/a.bats has no cost",
+        self.refused(":1: error: usual is also on line 9", ":2: error: tests/lab/a.bats has no cost",
                      ":3: error: there is no test tests/lab/gone.bats", ":4: error: there is no test tests/lab/a.bats:extended")
 
     def test_a_class_may_reach_its_budget_but_not_exceed_it(self):
@@ -65,6 +68,10 @@ class Table(ScratchCheck):
         self.part("a", test_class="share-2")
         self.refused("number the shares from 1")
 
+    def test_a_class_without_a_setup_row_fails_the_run(self):
+        self.write("tests/classes.txt", "usual core 1\n")
+        self.refused("add a row `setup core SECONDS`")
+
     def test_a_malformed_row_is_reported_with_its_line(self):
         for row in ("a core", "a core -1", "a core 1,5", "a core nan", "a share-10 1", "a Core 1"):
             self.write("tests/classes.txt", f"# comment\n{row}\n")
@@ -73,7 +80,7 @@ class Table(ScratchCheck):
             self.assertIn("tests/classes.txt:2: error: ", result.stdout)
 
     def test_a_file_saved_on_windows_works(self):
-        self.write("tests/classes.txt", "\ufeffusual\tcore\t~1.5 # note\r\n\r\n")
+        self.write("tests/classes.txt", "\ufeffusual\tcore\t~1.5 # note\r\n\r\nsetup core 1")
         self.write(".ci/round", "\ufeff3\r\n")
         self.expect("1 passed, 0 failed, 0 skipped")
 
@@ -89,7 +96,8 @@ class Table(ScratchCheck):
 
     def test_unknown_arguments_are_refused(self):
         self.commit()
-        for arguments in (["qiuck"], ["lab", "tests/lab/none.bats"], ["share", "1"], ["nightly", "all"], ["release", "--since"]):
+        for arguments in (["qiuck"], ["lab", "tests/lab/none.bats"], ["share", "1"], ["nightly", "all"],
+                          ["release", "--since"], ["costs", "update"]):
             self.assertEqual(self.call("./check", *arguments).returncode, 64, arguments)
 
 
@@ -132,7 +140,7 @@ class Rounds(ScratchCheck):
         self.suite("dear", test_class="share-2", cost=750, tier="sandbox")
         output = self.expect("4 passed, 0 failed, 0 skipped", "rest")
         self.assertEqual(sorted(self.order()), ["a", "cheap", "middle", "s1"])
-        self.assertIn("`./check TEST…`\n  sandbox/cheap.bats:asan sandbox/dear.bats\n", output)
+        self.assertIn("`./check TEST…`\n  tests/sandbox/cheap.bats:asan tests/sandbox/dear.bats\n", output)
 
     def test_core_needs_only_the_short_lists_of_apt(self):
         self.suite("a", tier="sandbox")
@@ -149,7 +157,7 @@ class Release(ScratchCheck):
         super().setUp()
         self.part("first", cost=3)
         self.part("second", "[ ! -e build/fail ]\n[ ! -e build/skip ] || echo NOT CHECKED: no tool\n"
-                  "[ ! -e build/edit ] || echo x >> lab/hosts.sh\n"
+                  "[ ! -e build/edit ] || { echo x >> lab/hosts.sh; git checkout -q .; }\n"
                   "[ ! -p build/pipe ] || { echo $$ > build/pipe; exec sleep 600; }", "share-1", cost=2)
         self.part("third", test_class="release")
         self.commit()
@@ -190,15 +198,24 @@ class Release(ScratchCheck):
         self.write("build/edit", "")
         self.runs("first second third")
         (self.root / "build/edit").unlink()
-        self.git("checkout", ".")
         self.runs("second third")
 
-    def test_since_keeps_the_passes_of_earlier_commits(self):
-        self.runs("first second third")
-        self.write("fix.txt", "")
+    def test_since_keeps_earlier_passes_except_those_of_changed_files_and_quick_parts(self):
+        for name in ("changed", "named", "same"):
+            self.suite(name, tier="sandbox")
         self.commit()
-        self.runs("third", "--since", "HEAD~", "third")
-        self.runs("first second", "--since", "HEAD")
+        self.expect("6 passed, 0 failed, 0 skipped", "release")
+        self.suite("changed", ": edited", tier="sandbox")
+        self.commit()
+        for words, names in (("HEAD~ tests/sandbox/named.bats", "changed first named second"), ("HEAD", "same third")):
+            self.order()
+            self.expect("6 passed, 0 failed, 0 skipped", "release", "--since", *words.split())
+            self.assertEqual(sorted(self.order()), names.split())
+
+    def test_it_fails_on_a_machine_without_the_lab(self):
+        self.override("why_no_lab() { echo the lab needs root; }")
+        self.suite("a")
+        self.expect("3 passed, 1 failed, 0 skipped", "release")
 
 
 if __name__ == "__main__":

@@ -87,6 +87,7 @@ class Scenarios(ScratchCheck):
         self.row("tests/guests/a_test.py")
         self.write("tests/guests/run", "#!/bin/sh\nprintf 'passed\\tscenario\\ta\\tone\\n' >> $KILN_LAB_RESULTS\n")
         self.expect("1 passed, 0 failed, 0 skipped")
+        self.expect("1 passed, 0 failed, 0 skipped", "guests", "-k", "one")
         self.write("tests/guests/run", "#!/bin/sh\n")
         self.expect("0 passed, 1 failed, 0 skipped")
 
@@ -138,7 +139,7 @@ class Scheduling(ScratchCheck):
         self.expect("1 passed, 0 failed, 0 skipped")
         self.assertEqual(self.call("flock", "--nonblock", "build/daemon", "true").returncode, 0)
         self.assertEqual(self.call("./check", "costs", "--update").returncode, 0)
-        self.assertRegex(self.read("tests/classes.txt"), r"^a +core +10[1-9]\n$")
+        self.assertRegex(self.read("tests/classes.txt"), r"^a +core +10[1-9]\n")
 
 
 class Programs(ScratchCheck):

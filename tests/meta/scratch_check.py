@@ -36,7 +36,8 @@ class ScratchCheck(ScratchRepository):
 
     def row(self, name, test_class="core", cost=1):
         self.rows[name] = f"{name} {test_class} {cost}\n" if test_class else ""
-        self.write("tests/classes.txt", "".join(self.rows.values()))
+        setups = [f"setup {each} 0\n" for each in ("core", "always", "share-1", "share-2")]
+        self.write("tests/classes.txt", "".join([*self.rows.values(), *setups]))
 
     def part(self, name, body="true", test_class="core", load="busy", cost=1):
         """Adds a part that logs its name. It starts much faster than a bats file."""
