@@ -59,8 +59,11 @@ class Jobs:
         self.no_lab = why_no_lab()
 
     def add(self, test: Test) -> None:
-        if self.no_lab and test.tier in (Tier.LAB, Tier.GUESTS, Tier.ARCHIVE):
-            self.not_run += [Record("failed" if in_ci() else "skipped", "scenario", test.name, name, self.no_lab)
+        obstacle = self.no_lab if test.tier in (Tier.LAB, Tier.GUESTS, Tier.ARCHIVE) else ""
+        if test.tier == Tier.GUESTS and not obstacle and not Path("/dev/net/tun").exists():
+            obstacle = "the guest scenarios need /dev/net/tun"
+        if obstacle:
+            self.not_run += [Record("failed" if in_ci() else "skipped", "scenario", test.name, name, obstacle)
                              for name in scenario_names(test.text()) or [""]]
             return
         job = Job(test.name, [], Load.BUSY, cost=self.table.cost(test))

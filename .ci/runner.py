@@ -118,8 +118,10 @@ def check_release(table: Table, words: list[str]) -> int:
     edits = {commit: changed_since(commit) for commit in {commit for commit, _ in passes.values()} - {state}}
 
     def still_holds(test: Test, commit: str) -> bool:
-        reads_all_sources = test.tier == Tier.PART and table.by_test[test].test_class != "release"
-        return commit == state or not (reads_all_sources or test.path in edits[commit])
+        is_quick_part = test.tier == Tier.PART and table.by_test[test].test_class != "release"
+        inputs = re.compile(r".*packages.*\.txt" if test.path == "bare-debian" else re.escape(test.path))
+        reads_all_sources = is_quick_part or test.path.startswith("tests/meta/")
+        return commit == state or not (reads_all_sources or any(map(inputs.match, edits[commit])))
 
     kept = {test: passes[test.name] for test in table.by_test
             if test.name in passes and test not in again and still_holds(test, passes[test.name][0])}
@@ -164,6 +166,10 @@ def check_coverage(table: Table, words: list[str]) -> int:
     extended = [test for test in all_tests() if test.tier == Tier.GTEST and test.variant == "extended"]
     labs = [] if words == ["quick"] else tier_tests(table, "lab", words)
     jobs = start(table, quick_tests(table) + extended + labs, "coverage")
+    if labs:  # the scenarios of the packages pack this build
+        release = jobs.needs.built("release", "kiln")
+        for job in jobs.tests:
+            job.after += release
     report = Job("coverage", ["tests/meta/coverage.py", "build/coverage"], Load.BUSY, jobs.all())
     return run_jobs([*jobs.all(), report], jobs.not_run, finished=lambda outcome: print(
         report.log.read_text() if outcome.job is report and not outcome.failed else "", end=""))
