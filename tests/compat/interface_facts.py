@@ -28,7 +28,6 @@ ENUMERATED_LABELS = ENUMERATED_FIELDS | {"source", "state"}
 TYPED_OBJECTS = ("steps[].actions[]", "steps[].gates[]", "steps[].guards[]")
 # The keys of these objects are data: node names, addresses, paths and step ids.
 MAPS = ("address_owners", "applied", "change_origins", "digests", "origins", "rows")
-OUTPUT_DIRECTORIES = ("tests/golden/outputs", "tests/compat/outputs")
 
 FILES = {
     "valid.toml": '[cluster]\nname = "edge"\n[ca]\npassphrase = { env = "P" }\n[nodes.n1]\naddress = "192.0.2.11"\n',
@@ -183,8 +182,7 @@ def source_facts(root: pathlib.Path) -> Iterator[Fact]:
             schema = json.loads(path.read_text())
             # An output may come to have a field always. It may not stop having one.
             yield from (fact for fact in schema_facts("schema", f"{name} ", schema, schema) if fact[1] != "optional")
-    for directory in OUTPUT_DIRECTORIES:
-        yield from output_facts(root / directory)
+    yield from output_facts(root / "tests/golden/outputs")
 
 
 def binary_facts(path: pathlib.Path, released: Facts) -> Iterator[Fact]:

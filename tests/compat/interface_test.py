@@ -28,9 +28,9 @@ IN_FILES = [
      ["metric-label kiln_raft_leader database"]),
     ("tests/golden/outputs/doctor-metrics.prom", r'state="unbound"', 'state="free"',
      ["metric-label kiln_doctor_gateways state"]),
-    ("tests/compat/outputs/apply.rollback.json", r'"kept"', '"left"',
+    ("tests/golden/outputs/apply.rollback.json", r'"kept"', '"left"',
      ["json apply rollback.kept", "json apply rollback.kept[]"]),
-    ("tests/compat/outputs/ports.json", r'"disabled"', '"off"', ["json-value ports ports[].state"]),
+    ("tests/golden/outputs/ports.json", r'"disabled"', '"off"', ["json-value ports ports[].state"]),
     ("docs/reference/doctor.md", r"\| `tunnels` \|", "| `overlay` |", ["json-value doctor checks[].check"]),
     ("schemas/plan.schema.json", r'"server_id"', '"sid"', ["schema plan steps[].actions[]<kick-member>.server_id"]),
     ("schemas/event.schema.json", r'"heartbeat"', '"tick"', ["schema-value event event"]),
@@ -62,7 +62,7 @@ json.dump(schema, sys.stdout)
 
 
 def plant(source, kiln, root):
-    for directory in ("schemas", "tests/golden/outputs", "tests/compat/outputs"):
+    for directory in ("schemas", "tests/golden/outputs"):
         shutil.copytree(source / directory, root / directory)
     for name in ("src/cli/exit_code.h", "docs/reference/messages.md", "docs/reference/doctor.md"):
         (root / name).parent.mkdir(parents=True, exist_ok=True)

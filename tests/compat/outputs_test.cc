@@ -37,15 +37,11 @@ const Span kSpan{"kiln.toml", 1, 1, 1, 2};
 const ResourceId kId{"chassis", "n1"};
 const Trouble kTrouble{kId, "n1", "", ""};
 
+/// The name is OUTPUT or OUTPUT.CASE.
 void expect_output(const std::string& name, const std::vector<json>& documents) {
   std::string text;
   for (const json& document : documents) text += render::json_text(document);
   render::expect_golden("outputs/" + name + ".json", text);
-}
-
-/// As expect_output(), in tests/compat/outputs. The name is OUTPUT or OUTPUT.CASE.
-void expect_further_output(const std::string& name, const std::vector<json>& documents) {
-  expect_output("../../compat/outputs/" + name, documents);
 }
 
 Plan full_plan() {
@@ -151,9 +147,8 @@ TEST(Outputs, plan_with_access_and_broken_checks) {
   plan.access = {{AccessChange::Effect::opens, "", "", {""}, {""}, in_module, {kId}},
                  {AccessChange::Effect::closes, "", "", {}, {}, {}, {}}};
   plan.address_owners["10.0.1.0/24"] = {{""}, ""};
-  expect_further_output("plan.checks",
-                        {render::plan_json(plan, {1, {}}), render::broken_checks_json(failed_checks()),
-                         render::broken_checks_json(fail(ErrorCode::failed, "no OVN"))});
+  expect_output("plan.checks", {render::plan_json(plan, {1, {}}), render::broken_checks_json(failed_checks()),
+                                render::broken_checks_json(fail(ErrorCode::failed, "no OVN"))});
 }
 
 TEST(Outputs, apply_with_rollback) {
@@ -162,12 +157,12 @@ TEST(Outputs, apply_with_rollback) {
   restored.rollback = {.restored = true, .error = "", .kept = {""}, .checks = failed_checks()};
   Report failed;
   failed.rollback = {.restored = false, .error = "no route to host", .kept = {}, .checks = {}};
-  expect_further_output("apply.rollback",
-                        {render::report_json(restored, Duration{}), render::report_json(failed, Duration{})});
+  expect_output("apply.rollback",
+                {render::report_json(restored, Duration{}), render::report_json(failed, Duration{})});
 }
 
 TEST(Outputs, verify_with_evidence) {
-  expect_further_output("verify.evidence", {render::checks_json(failed_checks())});
+  expect_output("verify.evidence", {render::checks_json(failed_checks())});
 }
 
 TEST(Outputs, history_with_rollback) {
@@ -176,13 +171,13 @@ TEST(Outputs, history_with_rollback) {
   for (engine::PastRun& run : history.runs) run.end = engine::PastEnd();
   history.runs[0].failed_checks.emplace_back();
   history.runs[1].command = "apply" + std::string(engine::kRollbackSuffix);
-  expect_further_output("history.rollback", {render::history_json(history)});
+  expect_output("history.rollback", {render::history_json(history)});
 }
 
 TEST(Outputs, status_with_warnings) {
   survey::Status status;
   status.networks.warnings = {kTrouble};
-  expect_further_output("status.warnings", {json{{"warnings", render::status_json(status).at("warnings")}}});
+  expect_output("status.warnings", {json{{"warnings", render::status_json(status).at("warnings")}}});
 }
 
 TEST(Outputs, ports) {
@@ -192,7 +187,7 @@ TEST(Outputs, ports) {
   survey::ListedPort& full = ports.back();
   full.mac = full.dns_name = full.node = "x";
   full.ips = full.groups = full.floating_ips = {""};
-  expect_further_output("ports", {json::parse(render::ports_json("", ports))});
+  expect_output("ports", {json::parse(render::ports_json("", ports))});
 }
 
 TEST(Outputs, trace) {
@@ -218,7 +213,7 @@ TEST(Outputs, trace) {
                            .decided_by = protocol == checks::Protocol::tcp ? managed : unmanaged};
     documents.push_back(render::trace_json(result));
   }
-  expect_further_output("trace", documents);
+  expect_output("trace", documents);
 }
 
 TEST(Outputs, stale_plan) {
