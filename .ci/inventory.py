@@ -73,9 +73,8 @@ def top_directory(path: str) -> str:
 
 
 def gtest_variant(case: str) -> str:
-    """The variant that runs a GoogleTest case. Only the name of the suite, with its prefix, counts."""
-    suite = case.partition(".")[0]
-    return "nightly" if "Nightly" in case else "extended" if suite.startswith("Extended") else ""
+    """The variant that runs a GoogleTest case, given its full name."""
+    return "nightly" if "Nightly" in case else "extended" if case.startswith("Extended") else ""
 
 
 def gtests_in(file: Test) -> Iterator[Test]:

@@ -2,7 +2,7 @@
 import os
 import re
 import subprocess
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 
 import ctests
@@ -50,13 +50,15 @@ def reader_of_tap(test: Test) -> Callable[[Path], list[Record]]:
 
 
 class Jobs:
-    def __init__(self, table: Table, preset: str = "release", build: bool = True) -> None:
+    def __init__(self, table: Table, tests: Iterable[Test], preset: str = "release", build: bool = True) -> None:
         self.table = table
         self.default_preset = preset  # for the tests whose variant does not name one
         self.needs = Preparations(build)
-        self.tests: dict[Job, Test] = {}
+        self.tests: list[Job] = []
         self.not_run: list[Record] = []  # the tests that this machine cannot run
         self.no_lab = why_no_lab()
+        for test in dict.fromkeys(tests):
+            self.add(test)
 
     def add(self, test: Test) -> None:
         obstacle = self.no_lab if test.tier in (Tier.LAB, Tier.GUESTS, Tier.ARCHIVE) else ""
@@ -71,14 +73,14 @@ class Jobs:
         describe = {Tier.PART: self.part, Tier.GTEST: self.gtest, Tier.CTEST: self.ctest, Tier.SANDBOX: self.sandbox,
                     Tier.GUESTS: self.guests, Tier.LAB: self.lab, Tier.ARCHIVE: self.archive}
         describe[test.tier](job, test, self.default_preset if test.preset == "release" else test.preset)
-        self.tests[job] = test
+        self.tests.append(job)
 
     def add_guests_with_options(self, arguments: list[str]) -> None:
         """One job for tests/guests/run, which selects the scenarios and releases itself."""
         test = Test("tests/guests/run")
         job = Job(test.name, [], Load.ALONE, cost=600)
         self.guests(job, test, self.default_preset, arguments)
-        self.tests[job] = test
+        self.tests.append(job)
 
     def all(self) -> list[Job]:
         return [*self.needs.jobs.values(), *self.tests]
@@ -104,10 +106,9 @@ class Jobs:
         job.after = self.packages(test, "tests/meta") + [each for need in declaration[2].split() for each in needs[need]()]
 
     def gtest(self, job: Job, test: Test, preset: str) -> None:
-        report = job.log.with_suffix(".results")
-        job.command = lambda: gtests.command(test, preset, report)
+        job.command = lambda: gtests.command(test, preset, job.report)
         job.after = self.needs.built(preset, gtests.target_of(test))
-        job.read = lambda log: list(gtest_records(test.name, report, log.read_text(errors="replace")))
+        job.read = lambda log: list(gtest_records(test.name, job.report, log.read_text(errors="replace")))
         if test.path.startswith("tests/fault/"):  # simulated hosts and a simulated clock
             job.load = Load.BACKGROUND
 
@@ -117,10 +118,9 @@ class Jobs:
             job.cost = float(os.environ.get("KILN_FUZZ_SECONDS") or job.cost)
             job.after = self.needs.built(preset, Path(test.path).stem)
             return
-        report = job.log.with_suffix(".results")
-        job.command = lambda: ctests.command(test, preset, report)
+        job.command = lambda: ctests.command(test, preset, job.report)
         job.after = self.packages(test, "tests/meta") + self.needs.built(preset, ctests.target_of(test))
-        job.read = lambda _: list(ctest_records(test.name, report))
+        job.read = lambda _: list(ctest_records(test.name, job.report))
         if test.path == "tests/meta/lint_test.py":
             job.after += self.needs.tools("linters")
 
@@ -137,11 +137,10 @@ class Jobs:
             job.after += self.needs.tools("opentofu")
 
     def guests(self, job: Job, test: Test, preset: str, arguments: list[str] | None = None) -> None:
-        report = job.log.with_suffix(".results")
         releases, option = (OTHER_RELEASES, "--rest") if test.variant else ((MAIN_RELEASE,), "--main")
-        job.command = ["env", f"KILN={self.needs.kiln(preset)}", f"KILN_LAB_RESULTS={report}",
+        job.command = ["env", f"KILN={self.needs.kiln(preset)}", f"KILN_LAB_RESULTS={job.report}",
                        "tests/guests/run", *(arguments or [option, "--jobs=1", test.path])]
-        job.read = lambda _: read_records(report)
+        job.read = lambda _: read_records(job.report)
         job.after = self.packages(test, "tests/guests") + self.needs.built(preset, "kiln") + self.needs.ovn(preset, *releases)
 
     def lab(self, job: Job, test: Test, preset: str) -> None:

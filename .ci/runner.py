@@ -9,18 +9,19 @@ import shutil
 import sys
 import textwrap
 from collections import Counter
-from collections.abc import Callable, Container, Iterable
+from collections.abc import Callable, Container
 from contextlib import suppress
 from pathlib import Path
 from typing import NoReturn
 
 import history
-from changes import changed_files, changed_since, current_round, modification_times, states_since, tree_state
+from changes import changed_files, current_round
 from inventory import Test, Tier, all_tests, is_test_file, tests_in
 from jobs import Jobs
 from progress import run_jobs
+from release import run_release
 from results import Record, summary
-from scheduler import PREPARATIONS, Job, Load, Outcome
+from scheduler import Job, Load
 from table import CHANGED_BUDGET, PATH, Table
 
 NIGHTLY: dict[str, Callable[[Test], bool]] = {
@@ -41,13 +42,6 @@ VARIANTS = {"--main": ["", "smoke"], "--rest": ["extended"], "--sanitizer": ["as
 def misuse(problem: str) -> NoReturn:
     print(f"./check: {problem}; see `./check --help`", file=sys.stderr)
     sys.exit(64)
-
-
-def start(table: Table, tests: Iterable[Test], preset: str = "release", build: bool = True) -> Jobs:
-    jobs = Jobs(table, preset, build)
-    for test in dict.fromkeys(tests):
-        jobs.add(test)
-    return jobs
 
 
 def run(jobs: Jobs, verbose: bool = False) -> int:
@@ -84,66 +78,35 @@ def listing(heading: str, tests: list[Test]) -> str:
 
 def check_classes(table: Table, classes: list[str], of_round: bool = False) -> int:
     require_sound(table)
-    share = table.share_of(current_round())
-    changed, left = table.changed_tests(changed_files(), share) if of_round else ([], [])
+    round_number = current_round()
+    changed: list[Test] = []
     if of_round:
-        classes = [*classes, share]
-        print(f"round {current_round()}: {', '.join(classes)}, and {len(changed)} changed tests of other shares", flush=True)
+        classes = [*classes, table.share_of(round_number)]
+        changed, left = table.changed_tests(changed_files(), classes[-1])
+        print(f"round {round_number}: {', '.join(classes)}, and {len(changed)} changed tests of other shares", flush=True)
         notes = listing(f"changed, but over the budget of {CHANGED_BUDGET} CPU minutes; run them with `./check TEST…`", left)
         for other in [*table.shares, "release"]:
             tests = [test for test in table.tests(other) if test not in changed]
             notes += listing(f"`./check {other.replace('-', ' ')}`", tests) if other not in classes else ""
     else:
         others = Counter(row.test_class.partition("-")[0] for row in table.by_test.values() if row.test_class not in classes)
-        notes = f"\n== not in this run: the other tests of {PATH}\n"
+        notes = f"\n== not in this run: how many tests the other classes of {PATH} have\n"
         notes += "".join(f"  {name}: {count}\n" for name, count in sorted(others.items()))
-    jobs = start(table, table.tests(*classes) + changed)
+    jobs = Jobs(table, table.tests(*classes) + changed)
     return run_jobs(jobs.all(), jobs.not_run, stop_early="core" in classes, notes=notes)
 
 
 def check_release(table: Table, words: list[str]) -> int:
     require_sound(table)
-    state, times = tree_state(), modification_times()
-    states = {state}
+    since = ""
     if words[:1] == ["--fresh"]:
         history.RELEASE.unlink(missing_ok=True)
         words = words[1:]
-    elif words == ["--since"]:
+    elif words in (["--since"], ["--since", ""]):
         misuse("--since needs a commit")
     elif words[:1] == ["--since"]:
-        states |= states_since(words[1])
-        words = words[2:]
-    again = named(table, words, {test.variant for test in table.by_test})
-    passes = {name: result for name, result in history.release_passes().items() if result[0] in states}
-    edits = {commit: changed_since(commit) for commit in {commit for commit, _ in passes.values()} - {state}}
-
-    def still_holds(test: Test, commit: str) -> bool:
-        is_quick_part = test.tier == Tier.PART and table.by_test[test].test_class != "release"
-        inputs = re.compile(r".*packages.*\.txt" if test.path == "bare-debian" else re.escape(test.path))
-        reads_all_sources = is_quick_part or test.path.startswith("tests/meta/")
-        return commit == state or not (reads_all_sources or any(map(inputs.match, edits[commit])))
-
-    kept = {test: passes[test.name] for test in table.by_test
-            if test.name in passes and test not in again and still_holds(test, passes[test.name][0])}
-    counts = Counter(commit for commit, _ in kept.values())
-    notes = "".join(f"\n== passed in an earlier run at {commit}: {count} of the tests\n" for commit, count in counts.items())
-    print(f"{notes}release check at {state}; tests to run: {len(table.by_test) - len(kept)}".lstrip())
-    if "+" in state:
-        print("the work tree has uncommitted or untracked files, so passes count only while those stay the same")
-    if other := sorted({commit for commit, _ in history.release_passes().values()} - states):
-        print(f"passes at {', '.join(other)} do not count; `./check release --since COMMIT` keeps those of a commit")
-    notes += f"\n== {history.RELEASE} has each result; `./check release` continues with the tests that have not passed\n"
-    sys.stdout.flush()
-    jobs = start(table, (test for test in table.by_test if test not in kept))
-
-    def finished(outcome: Outcome) -> None:
-        history.record_cost(outcome)
-        if outcome.job.load not in PREPARATIONS:
-            history.record_release(outcome, state if modification_times() == times else "edited during the run")
-
-    earlier = [record for _, records in kept.values() for record in records]
-    impossible = [record._replace(outcome="failed") for record in jobs.not_run]
-    return run_jobs(jobs.all(), earlier + impossible, notes=notes, finished=finished)
+        since, words = words[1], words[2:]
+    return run_release(table, since, named(table, words, {test.variant for test in table.by_test}))
 
 
 def quick_tests(table: Table) -> list[Test]:
@@ -165,7 +128,7 @@ def check_coverage(table: Table, words: list[str]) -> int:
     os.environ["LLVM_PROFILE_FILE"] = f"{profiles}/%c%m.profraw"
     extended = [test for test in all_tests() if test.tier == Tier.GTEST and test.variant == "extended"]
     labs = [] if words == ["quick"] else tier_tests(table, "lab", words)
-    jobs = start(table, quick_tests(table) + extended + labs, "coverage")
+    jobs = Jobs(table, quick_tests(table) + extended + labs, "coverage")
     if labs:  # the scenarios of the packages pack this build
         release = jobs.needs.built("release", "kiln")
         for job in jobs.tests:
@@ -176,7 +139,7 @@ def check_coverage(table: Table, words: list[str]) -> int:
 
 
 def check_builds(table: Table) -> int:
-    jobs = start(table, [Test("clang-tidy")])
+    jobs = Jobs(table, [Test("clang-tidy")])
     for target in ("kiln", "unit_tests"):
         jobs.needs.built("asan", target)
     return run(jobs)
@@ -215,20 +178,20 @@ def main(arguments: list[str]) -> int:
         case ["release", *words]:
             return check_release(table, words)
         case ["quick"]:
-            return run(start(table, [Test("spelling"), *quick_tests(table)]))
+            return run(Jobs(table, [Test("spelling"), *quick_tests(table)]))
         case ["guests", *words] if any(word.startswith("-") for word in words):
-            jobs = start(table, [])
+            jobs = Jobs(table, [])
             jobs.add_guests_with_options(words)
             return run(jobs, verbose=True)
         case ["lab" | "sandbox" | "guests" as directory, *words]:
-            return run(start(table, tier_tests(table, directory, words)), verbose=bool(words))
+            return run(Jobs(table, tier_tests(table, directory, words)), verbose=bool(words))
         case ["--built", "lab" | "sandbox" as directory, *words]:
-            jobs = start(table, tier_tests(table, directory, words), build=False)
+            jobs = Jobs(table, tier_tests(table, directory, words), build=False)
             return run_jobs(jobs.all(), jobs.not_run, verbose=True, finished=lambda _: None)
         case ["lint"]:
-            return run(start(table, map(Test, ["ruff", "mypy", "shellcheck-new", "clang-tidy"])), verbose=True)
+            return run(Jobs(table, map(Test, ["ruff", "mypy", "shellcheck-new", "clang-tidy"])), verbose=True)
         case ["tidy"]:
-            return run(start(table, [Test("clang-tidy")]), verbose=True)
+            return run(Jobs(table, [Test("clang-tidy")]), verbose=True)
         case ["builds"]:
             return check_builds(table)
         case ["coverage", *words]:
@@ -237,12 +200,12 @@ def main(arguments: list[str]) -> int:
             if unknown := [part for part in parts if part not in NIGHTLY]:
                 misuse(f"unknown part of nightly: {unknown[0]}")
             tests = [test for test in all_tests() if any(NIGHTLY[part](test) for part in parts or NIGHTLY)]
-            return run(start(table, tests), verbose=True)
+            return run(Jobs(table, tests), verbose=True)
         case ["costs"] | ["costs", "--update"]:
             return show_costs(table, update=len(arguments) == 2)
         case ["main" | "often" | "core" | "rest" | "all" | "always" | "quick" | "lint" | "tidy" | "builds" | "costs", *_]:
             misuse(f"{arguments[0]} does not take `{' '.join(arguments[1:])}`")
-    return run(start(table, named(table, arguments)), verbose=True)
+    return run(Jobs(table, named(table, arguments)), verbose=True)
 
 
 def prepare_environment() -> None:

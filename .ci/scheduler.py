@@ -55,9 +55,17 @@ class Job:
     lock: str = ""  # jobs with the same lock never overlap, also across runs; the default is the name
     read: Callable[[Path], list[Record]] | None = None  # the results, given the log; the default is the exit status
 
+    def __post_init__(self) -> None:
+        self.lock = self.lock or self.name
+
     @property
     def log(self) -> Path:
         return LOGS / f"{file_name(self.name)}.log"
+
+    @property
+    def report(self) -> Path:
+        """For a command that writes its results to a file."""
+        return self.log.with_suffix(".results")
 
 
 class Outcome(NamedTuple):
@@ -92,10 +100,10 @@ def records_of(job: Job, problem: str) -> list[Record]:
 
 
 def execute(job: Job, yields_to: threading.Event | None, stop: threading.Event) -> Outcome:
-    lock = LOGS / f"{file_name(job.lock or job.name)}.lock"
+    lock = LOGS / f"{file_name(job.lock)}.lock"
     with lock.open("w") as held:
         fcntl.flock(held, fcntl.LOCK_EX)
-        for earlier in (job.log, job.log.with_suffix(".results")):
+        for earlier in (job.log, job.report):
             earlier.unlink(missing_ok=True)
         began = time.monotonic()
         try:
@@ -121,8 +129,8 @@ class Scheduler:
         self.has_scenarios = any(job.load in (Load.TIMED, Load.LAB) for job in jobs)
 
     def is_ready(self, job: Job) -> bool:
-        locks = {other.lock or other.name for other in self.running.values()}
-        return all(earlier in self.done for earlier in job.after) and (job.lock or job.name) not in locks
+        is_locked = any(other.lock == job.lock for other in self.running.values())
+        return not is_locked and all(earlier in self.done for earlier in job.after)
 
     def fits(self, job: Job, ready: list[Job]) -> bool:
         running = [other.load for other in self.running.values()]
