@@ -171,7 +171,7 @@ class Release(ScratchCheck):
         for number in (signal.SIGINT, signal.SIGKILL):
             os.mkfifo(self.root / "build/pipe")
             with subprocess.Popen(["./check", "release", "--fresh"], cwd=self.root, env=self.env, stdout=subprocess.PIPE) as check:
-                sleeper = os.pidfd_open(int(self.read("build/pipe")))
+                sleeper = os.pidfd_open(int(self.call("timeout", "120", "cat", "build/pipe").stdout))
                 check.send_signal(number)
                 self.assertNotEqual(check.wait(), 0)
             if number == signal.SIGKILL:

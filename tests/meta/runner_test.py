@@ -9,6 +9,10 @@ from scratch_check import ScratchCheck
 WAIT_FOR = 'eventually 60 grep -x {} "$root/build/order"'
 
 
+def wait_for_file(path):
+    return f"timeout 120 sh -c 'until [ -e {path} ]; do sleep 0.1; done'"
+
+
 class Scenarios(ScratchCheck):
     def test_skips_are_listed_with_their_reason(self):
         self.suite("a", "true", 'skip "no mirror"')
@@ -124,14 +128,15 @@ class Scheduling(ScratchCheck):
 
     def test_a_failed_static_check_ends_the_build_and_the_default_run(self):
         self.override("compile() { flock build/building sh -c ': > build/began; exec sleep 600'; }")
-        self.part("a", "until [ -e build/began ]; do sleep 0.1; done; false", load="static")
+        self.part("a", f"{wait_for_file('build/began')}; false", load="static")
         self.part("b", load="busy kiln")
         self.assertIn("== skipped: the run was stopped\n", self.expect("0 passed, 1 failed, 2 skipped", KILN_LAB_JOBS="2"))
+        self.assertTrue((self.root / "build/began").exists())
         self.assertEqual(self.call("flock", "--wait", "60", "build/building", "true").returncode, 0)
 
     def test_the_cost_includes_a_daemon_which_ends_with_its_test(self):
         self.write("spin.py", "import time\nwhile time.process_time() < 1: pass\nopen('build/spun', 'w')\ntime.sleep(600)\n")
-        self.part("a", "setsid -f flock build/daemon python3 spin.py\nuntil [ -e build/spun ]; do sleep 0.1; done\n"
+        self.part("a", f"setsid -f flock build/daemon python3 spin.py\n{wait_for_file('build/spun')}\n"
                   'echo usage_usec 100000000 >> "$KILN_LAB_CPU_LOG"', cost="~7")
         if os.geteuid() or "cgroup2" not in self.read("/proc/self/mounts"):
             print("\nNOT CHECKED: costs are measured only as root, with cgroup2")
