@@ -1,12 +1,21 @@
 kiln_layer(checks RANK 9
-  SOURCES adapt.cc changed_paths.cc check_plan.cc classes.cc columns.cc comparison_plan.cc correspondence.cc cover.cc
-    deployment.cc dns_responder.cc end_classes.cc endpoints.cc examiner.cc expand.cc explain.cc failover.cc first_hop.cc
-    flow_edits.cc forwarding.cc frame.cc gateways.cc host.cc host_setup.cc hosts.cc load_rows.cc matcher.cc network.cc
-    openflow.cc outage.cc outside_hosts.cc overlaps.cc pair_paths.cc passages.cc port_ranges.cc probe.cc prober.cc reachability.cc
-    reachability_groups.cc resolution.cc rounds.cc routing_table.cc rules.cc run.cc sampler.cc setup_messages.cc
-    testbed.cc traced_packet.cc uncertain_replies.cc uncompared.cc variants.cc walk.cc wire.cc workloads.cc
+  SOURCES run.cc workloads.cc
+    compare/changed_paths.cc compare/comparison_plan.cc compare/correspondence.cc compare/end_classes.cc
+    compare/pair_paths.cc compare/reachability.cc compare/reachability_groups.cc compare/uncompared.cc
+    packets/examiner.cc packets/flow_edits.cc packets/frame.cc packets/host_setup.cc packets/hosts.cc
+    packets/openflow.cc packets/prober.cc packets/rounds.cc packets/setup_messages.cc
+    packets/traced_packet.cc packets/wire.cc
+    paths/dns_responder.cc paths/explain.cc paths/failover.cc paths/first_hop.cc paths/forwarding.cc
+    paths/gateways.cc paths/matcher.cc paths/network.cc paths/passages.cc paths/resolution.cc
+    paths/routing_table.cc paths/rules.cc paths/uncertain_replies.cc paths/walk.cc
+    probes/check_plan.cc probes/classes.cc probes/columns.cc probes/cover.cc probes/endpoints.cc
+    probes/expand.cc probes/host.cc probes/outside_hosts.cc probes/overlaps.cc probes/port_ranges.cc
+    probes/probe.cc probes/sampler.cc probes/variants.cc
+    testbed/adapt.cc testbed/deployment.cc testbed/load_rows.cc testbed/outage.cc testbed/testbed.cc
   DEPENDS base ovsdb pki model match catalog rows network resources planner transport config health sandbox engine
-  TESTS classes_test.cc cover_test.cc flow_edits_test.cc frame_test.cc matcher_test.cc port_ranges_test.cc
-    progress_test.cc setup_messages_test.cc)
+  TESTS progress_test.cc
+    packets/flow_edits_test.cc packets/frame_test.cc packets/setup_messages_test.cc
+    paths/matcher_test.cc
+    probes/classes_test.cc probes/cover_test.cc probes/port_ranges_test.cc)
 kiln_page(checks probe_pl "${CMAKE_CURRENT_SOURCE_DIR}/probe.pl")
-kiln_page(checks columns_txt "${CMAKE_CURRENT_SOURCE_DIR}/columns.txt")
+kiln_page(checks columns_txt "${CMAKE_CURRENT_SOURCE_DIR}/probes/columns.txt")

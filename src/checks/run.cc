@@ -13,12 +13,12 @@
 
 #include "base/error.h"
 #include "base/text.h"
-#include "checks/adapt.h"
-#include "checks/check_plan.h"
-#include "checks/classes.h"
-#include "checks/dns_responder.h"
-#include "checks/expand.h"
-#include "checks/host_setup.h"
+#include "checks/packets/host_setup.h"
+#include "checks/paths/dns_responder.h"
+#include "checks/probes/check_plan.h"
+#include "checks/probes/classes.h"
+#include "checks/probes/expand.h"
+#include "checks/testbed/adapt.h"
 #include "model/trouble.h"
 
 namespace kiln::checks {

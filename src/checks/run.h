@@ -9,9 +9,9 @@
 
 #include "base/diag.h"
 #include "base/error.h"
-#include "checks/examiner.h"
-#include "checks/probe.h"
-#include "checks/testbed.h"
+#include "checks/packets/examiner.h"
+#include "checks/probes/probe.h"
+#include "checks/testbed/testbed.h"
 #include "model/spec.h"
 #include "model/traffic.h"
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/seams.h"
-#include "checks/failover.h"
-#include "checks/reachability.h"
+#include "checks/compare/reachability.h"
+#include "checks/paths/failover.h"
 #include "checks/run.h"
 #include "health/rejected_rows.h"
 

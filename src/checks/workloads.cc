@@ -17,8 +17,8 @@
 #include "base/quote.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "checks/expand.h"
 #include "checks/probe_pl_page.h"
+#include "checks/probes/expand.h"
 #include "config/checks/check_traffic.h"
 
 namespace kiln::checks {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/error.h"
-#include "checks/probe.h"
+#include "checks/probes/probe.h"
 #include "model/spec.h"
 #include "model/traffic.h"
 #include "transport/transport.h"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
-#include "checks/deployment.h"
+#include "checks/testbed/deployment.h"
 #include "cli/interrupt.h"
 #include "cli/options.h"
 #include "cli/sandbox_target.h"

@@ -7,9 +7,9 @@
 
 #include "base/error.h"
 #include "base/text.h"
-#include "checks/adapt.h"
-#include "checks/deployment.h"
-#include "checks/load_rows.h"
+#include "checks/testbed/adapt.h"
+#include "checks/testbed/deployment.h"
+#include "checks/testbed/load_rows.h"
 #include "render/line.h"
 #include "sandbox/installation.h"
 

@@ -3,8 +3,8 @@
 #include <string>
 
 #include "base/error.h"
-#include "checks/reachability.h"
-#include "checks/testbed.h"
+#include "checks/compare/reachability.h"
+#include "checks/testbed/testbed.h"
 #include "cli/arguments.h"
 #include "cli/screen.h"
 #include "cli/session.h"

@@ -13,7 +13,7 @@
 #include "health/live_network.h"
 #include "health/networks.h"
 #include "planner/fingerprint.h"
-#include "planner/impacts.h"
+#include "planner/impacts/impacts.h"
 #include "planner/planner.h"
 #include "resources/resources.h"
 

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "base/text.h"
-#include "planner/address_owners.h"
+#include "planner/access/address_owners.h"
 #include "render/name_ranges.h"
 
 namespace kiln::render {

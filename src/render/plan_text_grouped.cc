@@ -7,7 +7,7 @@
 
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "planner/address_owners.h"
+#include "planner/access/address_owners.h"
 #include "render/host_rows.h"
 #include "render/instance_groups.h"
 #include "render/line.h"

@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "checks/reachability.h"
+#include "checks/compare/reachability.h"
 #include "render/markdown.h"
 #include "render/style.h"
 

@@ -6,7 +6,7 @@
 
 #include "base/quote.h"
 #include "base/text.h"
-#include "checks/reachability.h"
+#include "checks/compare/reachability.h"
 #include "model/spec.h"
 #include "pki/digest.h"
 #include "render/html.h"

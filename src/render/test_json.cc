@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/text.h"
-#include "checks/probe.h"
+#include "checks/probes/probe.h"
 #include "render/reachability.h"
 
 namespace kiln::render {

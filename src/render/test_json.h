@@ -2,7 +2,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "checks/reachability.h"
+#include "checks/compare/reachability.h"
 #include "checks/run.h"
 #include "checks/test_run.h"
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/text.h"
-#include "checks/probe.h"
+#include "checks/probes/probe.h"
 #include "model/trouble.h"
 #include "render/line.h"
 #include "render/reachability.h"

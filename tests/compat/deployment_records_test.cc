@@ -26,7 +26,7 @@
 #include "pki/digest.h"
 #include "planner/planner.h"
 #include "planner/rolled_out.h"
-#include "planner/undo_record.h"
+#include "planner/undo/record.h"
 #include "resources/bgp/bgp.h"
 #include "resources/clients/clients.h"
 #include "resources/context.h"

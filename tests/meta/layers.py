@@ -37,7 +37,7 @@ TOPOLOGY = re.compile(r'(?<!places\.)\b(?:texts?|at|find|column|text_in|option_i
                       r'\((?:[^()"]|\([^()]*\)|"options", )*'
                       r'"(router-port|peer|networks|addresses|dynamic_addresses|ha[-_]chassis[-_]group|gateway[-_]chassis)"\)')
 # The catalog describes these columns. The other two files read the southbound database, and copy a column.
-MAY_READ_TOPOLOGY = ("network/", "catalog/", "checks/outage.cc", "checks/testbed.cc")
+MAY_READ_TOPOLOGY = ("network/", "catalog/", "checks/testbed/outage.cc", "checks/testbed/testbed.cc")
 
 
 def read_heavy(path):

@@ -350,5 +350,5 @@ switches_in_a_row() {
 
 @test "every column of the newest schema is classified" {
   kiln sandbox fetch --ovn 26.03
-  run -0 "$BATS_TEST_DIRNAME/unclassified_columns.py" "$root/src/checks/columns.txt" "$(find "$XDG_CACHE_HOME" -path '*26.03*' -name ovn-nb.ovsschema | head -1)"
+  run -0 "$BATS_TEST_DIRNAME/unclassified_columns.py" "$root/src/checks/probes/columns.txt" "$(find "$XDG_CACHE_HOME" -path '*26.03*' -name ovn-nb.ovsschema | head -1)"
 }

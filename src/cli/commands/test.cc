@@ -10,12 +10,12 @@
 #include <utility>
 #include <vector>
 
-#include "checks/check_plan.h"
-#include "checks/expand.h"
-#include "checks/reachability.h"
+#include "checks/compare/reachability.h"
+#include "checks/probes/check_plan.h"
+#include "checks/probes/expand.h"
 #include "checks/run.h"
 #include "checks/test_run.h"
-#include "checks/testbed.h"
+#include "checks/testbed/testbed.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/session.h"

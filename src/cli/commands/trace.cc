@@ -3,10 +3,10 @@
 #include <optional>
 #include <string>
 
-#include "checks/load_rows.h"
-#include "checks/probe.h"
+#include "checks/probes/probe.h"
 #include "checks/run.h"
-#include "checks/testbed.h"
+#include "checks/testbed/load_rows.h"
+#include "checks/testbed/testbed.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/sandbox_target.h"

@@ -10,7 +10,7 @@
 #include "engine/checking/live_rows.h"
 #include "engine/observation/global_keys.h"
 #include "model/run_record.h"
-#include "planner/undo.h"
+#include "planner/undo/undo.h"
 #include "resources/nb/global_options.h"
 #include "resources/nb/roster.h"
 

@@ -17,7 +17,7 @@
 #include "engine/proof/propagate.h"
 #include "model/run_record.h"
 #include "pki/digest.h"
-#include "planner/undo_record.h"
+#include "planner/undo/record.h"
 #include "resources/nb/deployment.h"
 
 namespace kiln::engine {

@@ -6,7 +6,7 @@
 
 #include "base/ip.h"
 #include "catalog/catalog.h"
-#include "checks/routing_table.h"
+#include "checks/paths/routing_table.h"
 #include "network/model.h"
 #include "network/ports.h"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/ip.h"
-#include "checks/routing_table.h"
+#include "checks/paths/routing_table.h"
 #include "network/model.h"
 #include "survey/drops/acl_log.h"
 

@@ -7,9 +7,9 @@
 
 #include "base/number.h"
 #include "base/text.h"
-#include "checks/frame.h"
-#include "checks/host.h"
-#include "checks/setup_messages.h"
+#include "checks/packets/frame.h"
+#include "checks/packets/setup_messages.h"
+#include "checks/probes/host.h"
 #include "pki/digest.h"
 
 namespace kiln::survey {

@@ -6,7 +6,7 @@
 #include "base/address.h"
 #include "base/number.h"
 #include "catalog/catalog.h"
-#include "checks/routing_table.h"
+#include "checks/paths/routing_table.h"
 #include "health/live_network.h"
 #include "network/address_owners.h"
 #include "network/ports.h"

@@ -1,0 +1,334 @@
+#include "checks/compare/reachability.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <deque>
+#include <future>
+#include <iterator>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "base/error.h"
+#include "base/text.h"
+#include "checks/compare/comparison_plan.h"
+#include "checks/compare/reachability_groups.h"
+#include "checks/compare/uncompared.h"
+#include "checks/packets/examiner.h"
+#include "checks/probes/port_ranges.h"
+
+namespace kiln::checks {
+namespace {
+
+/// The result of a cell in one version.
+struct CellFinding {
+  Access access = Access::none;
+  std::string detail = {};  ///< which connections work if only some do, or why that is unknown
+  bool arrives = false;     ///< the request, whatever becomes of the reply
+  std::set<std::string> receivers = {};
+};
+
+/// A line of the configuration moves when another is inserted above it.
+std::string without_places(std::string text) {
+  for (std::size_t open = text.find(" ("); open != std::string::npos; open = text.find(" (", open + 1))
+    if (const std::size_t close = text.find(')', open);
+        close != std::string::npos && text.find(':', open) < close)
+      text.erase(open, close - open + 1);
+  return text;
+}
+
+/// `all` if a check that expects `allow` passes, and `none` if one that expects `deny` does.
+CellFinding finding_of(const Examination& result, const std::map<std::string, std::string>& labels) {
+  const Outcome& outcome = result.outcome;
+  CellFinding finding{.arrives = outcome.reached >= Reached::target};
+  for (const Sent& sent : outcome.attempts)
+    if (sent.reached == Reached::source_again)
+      finding.receivers.insert(labels.contains(sent.receiver) ? labels.at(sent.receiver) : sent.receiver);
+  const auto with = [&](Access access, std::string detail) {
+    finding.access = access;
+    finding.detail = std::move(detail);
+    return finding;
+  };
+  if (outcome.verdict == Verdict::unknown) return with(Access::unknown, without_places(outcome.reason));
+  if (outcome.verdict == Verdict::partial) return with(Access::some, "for some backends or paths");
+  if (outcome.verdict == Verdict::allow && outcome.untranslated)
+    return with(Access::some, "without SNAT, the reply needs a route outside of OVN");
+  for (const auto& [probe, varied] : result.variants) {
+    if (varied.verdict == outcome.verdict || varied.verdict == Verdict::unknown) continue;
+    const auto fields = probe.header.unusual(probe.service.protocol);
+    return with(Access::some, fmt::format("depending on {}", fields.front().first));
+  }
+  for (const ProbeResult& variant : result.variants)
+    if (variant.outcome.verdict == Verdict::unknown)
+      return with(Access::unknown, without_places(variant.outcome.reason));
+  if (!result.problem.empty()) return with(Access::unknown, without_places(result.problem));
+  return with(outcome.verdict == Verdict::allow ? Access::all : Access::none, "");
+}
+
+/// Sends the probes of a plan, and sorts their results.
+class Evaluation {
+ public:
+  explicit Evaluation(ComparisonPlan& plan)
+      : plan_(plan), networks_(plan.networks()), classes_(plan.classes()), cells_(plan.cells()) {}
+
+  Result<Reachability> run(Testbed* before, Testbed& after, bool with_matrix,
+                           const Comparison::Work& on_before, const Comparison::Work& on_after) {
+    Reachability result;
+    std::future<Result<Findings>> earlier = std::async(std::launch::async, [&]() -> Result<Findings> {
+      if (on_before) KILN_TRY(on_before());
+      return plan_.before() == nullptr ? Findings()
+                                       : examine(*plan_.before(), *before, &Versions<Access>::before);
+    });
+    if (on_after) KILN_TRY(on_after());
+    KILN_TRY_ASSIGN(findings_.after, examine(plan_.after(), after, &Versions<Access>::after));
+    if (plan_.before() != nullptr) after.progress()("waiting for the probes through the old network");
+    KILN_TRY_ASSIGN(findings_.before, earlier.get());
+    result.probes = std::max(findings_.before.size(), findings_.after.size());
+    for (Cell& cell : cells_)
+      if (!cell.may_differ) cell.access.before = cell.access.after;
+    if (before != nullptr) KILN_TRY(list_changes({before, &after}, result));
+    if (with_matrix && !cells_.empty()) result.matrix = make_matrix(cells_, classes_.all, *networks_.after);
+    return result;
+  }
+
+ private:
+  /// The cells that changed in one way, by the condition of their flows.
+  using Changes = std::map<std::string, std::vector<const Cell*>>;
+  using Findings = std::map<std::size_t, CellFinding>;  ///< of the cells whose probes were sent
+
+  /// Sets the access of the cells in one version.
+  Result<Findings> examine(ComparisonPlan::Version& version, Testbed& testbed,
+                           Access Versions<Access>::* access) {
+    const bool is_old = access == &Versions<Access>::before;
+    Examiner examiner(testbed, version.analysis, plan_.distinctions().source_ports());
+    KILN_TRY_ASSIGN(const auto results, version.sampler.run(examiner));
+    for (std::size_t number = 0; number < version.cells.size(); ++number)
+      if (version.sampler.assumed(number) == Sampler::Assumed::allowed)
+        cells_[version.cells[number]].access.*access = Access::all;
+    std::map<std::string, std::string> labels;
+    for (const auto& [before, after] : plan_.ports())
+      if (is_old && before != nullptr && after != nullptr) labels[before->label] = after->label;
+    Findings findings;
+    for (const auto& [number, result] : results) {
+      const std::size_t at = version.cells[number];
+      cells_[at].access.*access = (findings[at] = finding_of(result, labels)).access;
+    }
+    return findings;
+  }
+
+  Versions<CellFinding> findings_of(std::size_t at) const {
+    const auto find = [&](const Findings& findings, Access access) {
+      const auto found = findings.find(at);
+      return found == findings.end() ? CellFinding{access} : found->second;
+    };
+    const CellFinding now = find(findings_.after, cells_[at].access.after);
+    return {cells_[at].may_differ ? find(findings_.before, cells_[at].access.before) : now, now};
+  }
+
+  std::vector<Flow> flows_of(const Changes& changes) const {
+    std::vector<Flow> flows;
+    for (const auto& [condition, cells] : changes)
+      for (Flow& flow : group_cells(cells, classes_.all, {networks_.after, networks_.before}))
+        flows.emplace_back(std::move(flow)).condition = condition;
+    return flows;
+  }
+
+  /// Leaves out the traffic of further addresses whose ports have the same change with an assigned address.
+  void drop_repeated(Changes& changes) {
+    std::map<std::string, std::set<std::size_t>> classes_by_name;
+    for (std::size_t at = 0; at < classes_.all.size(); ++at)
+      for (const std::string& name :
+           classes_.all[at].is_further ? std::vector<std::string>() : classes_.all[at].names)
+        classes_by_name[name].insert(at);
+    const auto ordinary_classes = [&](std::size_t at) {
+      std::set<std::set<std::size_t>> found;
+      if (!classes_.all[at].is_further) found.insert({at});
+      for (const std::string& name :
+           classes_.all[at].is_further ? classes_.all[at].names : std::vector<std::string>())
+        found.insert(classes_by_name[name]);
+      return found;
+    };
+    const auto ports_of = [](const Cell& cell) {
+      return cell.ports->empty() ? PortRanges{kAllPorts} : *cell.ports;
+    };
+    std::map<std::tuple<std::size_t, std::size_t, Protocol>, PortRanges> listed;
+    for (const Cell* const cell : changes[""])
+      std::ranges::copy(ports_of(*cell), std::back_inserter(listed[{cell->from, cell->to, cell->protocol}]));
+    const auto is_one_port = [&](const std::set<std::size_t>& sources, const std::set<std::size_t>& targets) {
+      return !sources.empty() && sources == targets && classes_.all[*sources.begin()].names.size() == 1;
+    };
+    const auto unlisted_ports = [&](const Cell& cell) {
+      PortRanges unlisted;
+      for (const std::set<std::size_t>& sources : ordinary_classes(cell.from))
+        for (const std::set<std::size_t>& targets : ordinary_classes(cell.to)) {
+          PortRanges rest = is_one_port(sources, targets) ? PortRanges() : ports_of(cell);
+          for (const std::size_t from : sources)
+            for (const std::size_t to : targets) rest = difference(rest, listed[{from, to, cell.protocol}]);
+          unlisted.insert(unlisted.end(), rest.begin(), rest.end());
+        }
+      return merged(unlisted);
+    };
+    for (auto& [condition, cells] : changes) {
+      for (const Cell*& cell : cells) {
+        if (!classes_.all[cell->from].is_further && !classes_.all[cell->to].is_further) continue;
+        auto& [rest, ports] = remainders_.emplace_back(*cell, unlisted_ports(*cell));
+        if (cell->protocol != Protocol::icmp) rest.ports = &ports;
+        cell = ports.empty() ? nullptr : &rest;
+      }
+      std::erase(cells, nullptr);
+    }
+  }
+
+  std::string condition_of(const Cell& cell, const std::string& detail) const {
+    std::vector<std::string> parts;
+    for (const std::size_t at : {cell.from, cell.to}) {
+      const Ip ip = classes_.all[at].sample().ip;
+      const std::string part =
+          ip.is_link_local() ? "with link-local addresses" : "with the address " + ip.text();
+      if (classes_.all[at].is_further && std::ranges::count(parts, part) == 0) parts.push_back(part);
+    }
+    if (!detail.empty()) parts.push_back(detail);
+    return join(parts, "; ");
+  }
+
+  Result<> list_changes(const Versions<Testbed*>& testbeds, Reachability& result) {
+    Changes allowed;
+    Changes denied;
+    Changes undecided;
+    Changes unlisted;
+    for (std::size_t at = 0; at < cells_.size(); ++at) {
+      const Cell& cell = cells_[at];
+      if (cell.access.before == cell.access.after && !findings_.before.contains(at) &&
+          !findings_.after.contains(at))
+        continue;
+      const auto [then, now] = findings_of(at);
+      const std::string condition =
+          condition_of(cell, now.access == Access::unknown || then.detail.empty() ? now.detail : then.detail);
+      if (then.access == Access::unknown || now.access == Access::unknown) {
+        (then.detail == now.detail ? unlisted["are undecided in both versions: " + now.detail]
+                                   : undecided[condition])
+            .push_back(&cell);
+      } else if (then.access != now.access) {
+        (now.access > then.access ? allowed : denied)[condition].push_back(&cell);
+      } else if (now.access == Access::some) {
+        if (!std::ranges::includes(then.receivers, now.receivers)) allowed[condition].push_back(&cell);
+        if (!std::ranges::includes(now.receivers, then.receivers)) denied[condition].push_back(&cell);
+      } else if (now.access == Access::none && cell.protocol == Protocol::udp &&
+                 then.arrives != now.arrives) {
+        unlisted[now.arrives ? "now arrive, but get no reply" : "no longer arrive, and got no reply before"]
+            .push_back(&cell);
+      }
+    }
+    if (const ComparisonPlan::Version* const before = plan_.before()) {
+      Uncompared uncompared = find_uncompared(before->analysis, allowed, denied);
+      KILN_TRY(ping_routers(testbeds, uncompared));
+      result.not_compared = uncompared.lines();
+    }
+    if (!plan_.distinctions().is_complete())
+      result.not_compared.emplace_back(
+          "the outside, because masks with gaps tell too many kinds of addresses apart");
+    for (Changes* const changes : {&allowed, &denied}) drop_repeated(*changes);
+    result.newly_allowed = flows_of(allowed);
+    result.newly_denied = flows_of(denied);
+    result.undecided = flows_of(undecided);
+    for (const Flow& flow : flows_of(unlisted))
+      result.not_compared.push_back(fmt::format("requests from {} to {} on {} {}", few_of(flow.from),
+                                                few_of(flow.to), flow.service(), flow.condition));
+    return {};
+  }
+
+  Result<> ping_routers(const Versions<Testbed*>& testbeds, Uncompared& uncompared) {
+    const Versions<std::vector<Probe>>& echoes = uncompared.echoes();
+    if (echoes.after.empty()) return {};
+    Examiner earlier(*testbeds.before, plan_.before()->analysis, plan_.distinctions().source_ports());
+    Examiner later(*testbeds.after, plan_.after().analysis, plan_.distinctions().source_ports());
+    KILN_TRY_ASSIGN(const std::vector<Outcome> then, earlier.decide(echoes.before));
+    KILN_TRY_ASSIGN(const std::vector<Outcome> now, later.decide(echoes.after));
+    for (std::size_t at = 0; at < now.size(); ++at)
+      if (then[at].verdict != now[at].verdict) uncompared.add_changed_echo(echoes.after[at].from);
+    return {};
+  }
+
+  static std::string few_of(const EndpointSet& endpoints) {
+    constexpr std::size_t kShown = 4;
+    std::vector<std::string> parts = endpoints.parts;
+    parts.resize(std::min(parts.size(), kShown));
+    return join(parts, ", ") + (endpoints.parts.size() > kShown ? " and others" : "");
+  }
+
+  Uncompared find_uncompared(const Analysis& before, const Changes& allowed, const Changes& denied) const {
+    const auto pairs_in = [](const Changes& changes) {
+      std::set<std::pair<std::size_t, std::size_t>> pairs;
+      for (const auto& [condition, cells] : changes)
+        for (const Cell* const cell : cells) pairs.emplace(cell->from, cell->to);
+      return pairs;
+    };
+    const auto opened = pairs_in(allowed);
+    const auto closed = pairs_in(denied);
+    Uncompared uncompared({&before, &plan_.after().analysis});
+    uncompared.add_settings(plan_.ports());
+    std::set<std::size_t> with_changed_echo;
+    for (const Cell& cell : cells_)
+      if (cell.protocol == Protocol::icmp && cell.access.before != cell.access.after)
+        with_changed_echo.insert(cell.from);
+    for (std::size_t at = 0; at < classes_.first_overlapping; ++at)
+      if (!classes_.all[at].is_further && plan_.changed()->is_near(classes_.all[at].members.front()))
+        uncompared.add_services_of_ovn(classes_.all[at].members.front(), with_changed_echo.contains(at));
+    for (std::size_t at = 0; at < cells_.size(); ++at) {
+      if (!cells_[at].may_differ) continue;
+      const auto [then, now] = plan_.probes_of(cells_[at]);
+      const Versions<const Probe*> probe{then ? &*then : nullptr, now ? &*now : nullptr};
+      const std::pair pair(cells_[at].from, cells_[at].to);
+      uncompared.cover(probe);
+      if (cells_[at].access == Versions<Access>{Access::some, Access::some}) uncompared.add_partial(probe);
+      if (cells_[at].protocol != Protocol::icmp) continue;
+      uncompared.add_other_protocols(probe, opened.contains(pair), closed.contains(pair));
+      if (then && now && !with_changed_echo.contains(pair.first) && !classes_.all[pair.first].is_further)
+        uncompared.add_routers_on_way(probe, *plan_.changed());
+    }
+    return uncompared;
+  }
+
+  ComparisonPlan& plan_;
+  Versions<const Network*> networks_;
+  const EndClasses& classes_;
+  std::vector<Cell>& cells_;
+  Versions<Findings> findings_;
+  std::deque<std::pair<Cell, PortRanges>> remainders_;  ///< what drop_repeated() has left of some cells
+};
+
+}  // namespace
+
+Result<> Comparison::make_plan() {
+  const Versions<const Network*> networks{&(before_ == nullptr ? after_ : before_)->network(),
+                                          &after_->network()};
+  if (plan_ && plan_->networks() == networks) return {};
+  plan_.reset();
+  plan_ = std::make_shared<ComparisonPlan>(
+      networks, ComparisonPlan::Options{with_matrix_, after_->is_exhaustive(), after_->down()});
+  return plan_->add_cells(after_->progress());
+}
+
+Result<Comparison> Comparison::prepare(Testbed* before, Testbed& after, bool with_matrix) {
+  Comparison comparison(before, after, with_matrix);
+  KILN_TRY(comparison.make_plan());
+  return comparison;
+}
+
+Result<Reachability> Comparison::run(const Work& on_before, const Work& on_after) {
+  std::future<Result<>> earlier = std::async(std::launch::async, [&] {
+    return before_ == nullptr || before_ == after_ ? Result<>() : before_->start();
+  });
+  KILN_TRY(after_->start());
+  KILN_TRY(earlier.get());
+  KILN_TRY(make_plan());
+  return Evaluation(*std::exchange(plan_, nullptr)).run(before_, *after_, with_matrix_, on_before, on_after);
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,500 @@
+#include "checks/packets/hosts.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <thread>
+#include <utility>
+
+#include "checks/packets/setup_messages.h"
+#include "checks/paths/dns_responder.h"
+#include "checks/paths/uncertain_replies.h"
+#include "checks/testbed/adapt.h"
+#include "config/sugar/subnet_options.h"
+#include "ovsdb/deadline.h"
+
+namespace kiln::checks {
+namespace {
+
+using FrameKind = Frame::Kind;
+
+constexpr int kMostCorrections = 4;
+constexpr int kMostForwardings = 8;
+constexpr std::chrono::microseconds kKnockInterval{50'000};
+
+/// How far the connection has got while this packet is on its way.
+Reached stage_of(FrameKind kind) {
+  if (kind == FrameKind::request) return Reached::network;
+  if (kind == FrameKind::reply) return Reached::network_back;
+  if (kind == FrameKind::data) return Reached::data;
+  return kind == FrameKind::data_reply ? Reached::data_back : Reached::acknowledgement;
+}
+
+std::string loss_of(FrameKind kind, const std::string& receiver) {
+  if (kind == FrameKind::request) return "the request did not arrive";
+  if (kind == FrameKind::reply)
+    return "the request arrived at " + receiver + ", but the reply did not come back";
+  if (kind == FrameKind::data)
+    return receiver + " answered the SYN, but the source's next segment did not arrive";
+  if (kind == FrameKind::data_reply)
+    return "the handshake with " + receiver + " completed, but its data did not come back";
+  return "data passes, but a segment that only acknowledges it does not reach " + receiver;
+}
+
+void end_with(Attempt& attempt, bool is_undecided, std::string reason) {
+  (is_undecided ? attempt.is_undecided : attempt.is_explained) = true;
+  attempt.reason = std::move(reason);
+}
+
+void complete(Attempt& attempt) {
+  attempt.reached = Reached::source_again;
+  if (!attempt.is_undecided) attempt.reason.clear();
+  if (!attempt.doubt.empty()) end_with(attempt, true, attempt.doubt);
+}
+
+/// The link-local address of a port contains its MAC address, so a sender does not depend on its answer.
+std::optional<Mac> mac_in_link_local(const FirstHop& hop, const Network& network) {
+  for (const auto& [label, port] : network.ports())
+    for (const Mac mac : port.macs)
+      if (link_local_of(mac) == hop.neighbour && network.share_link(hop.on, port.on)) return mac;
+  return std::nullopt;
+}
+
+Frame first_frame(const Attempt& attempt, std::uint16_t id) {
+  const Probe& probe = *attempt.probe;
+  const Via destination = probe.destination();
+  Frame frame{
+      .kind = FrameKind::request,
+      .source = probe.from.ip,
+      .destination = destination.ip,
+      .protocol = probe.service.protocol,
+      .source_port = attempt.source_port,
+      .destination_port = probe.service.protocol == Protocol::icmp ? attempt.source_port : destination.port,
+      .id = id,
+      .header = probe.header,
+      .size = probe.service.protocol == Protocol::tcp ? 0 : probe.size};
+  frame.header.ttl = attempt.ttl;
+  if (probe.exchange != Exchange::connection) write_setup_message(probe, attempt.hop.source_mac, frame);
+  return frame;
+}
+
+}  // namespace
+
+Result<> Hosts::take(const std::vector<Claim>& claims) {
+  std::vector<Claim> changed;
+  std::ranges::set_symmetric_difference(claims_, claims, std::back_inserter(changed));
+  claims_ = claims;
+  std::set<Ip> moved;
+  for (const Claim& claim : changed) moved.insert(claim.ip);
+  std::erase_if(neighbours_, [&](const auto& entry) { return moved.contains(std::get<Ip>(entry.first)); });
+  return moved.empty() ? Result<>() : testbed_.forget_neighbours(moved);
+}
+
+bool Hosts::has_address(const Port& port, const Ip& ip) const {
+  if (port.is_assigned(ip) || port.link_local == ip) return true;
+  for (const Claim& claim : claims_)
+    if (claim.on == port.on && claim.ip == ip) return claim.port == port.label;
+  if (port.allowed.empty()) return false;
+  const std::vector<const Port*> holders = network_.holders(port.on, ip);
+  if (!holders.empty()) return holders.front() == &port;
+  // An address beyond the subnet needs no ARP, so every port that lists it has it.
+  const std::optional<HostAddress> address = port.address(ip);
+  return address && address->subnet && !address->subnet->contains(ip) &&
+         std::ranges::count(port.allowed, Prefix::of(ip), &AllowedAddresses::prefix) > 0;
+}
+
+Result<> Hosts::play(const std::vector<Attempt*>& attempts, const AfterPacket& after_packet) {
+  KILN_TRY(take(attempts.front()->claims));
+  conversations_.clear();
+  waiting_.clear();
+  router_is_learning_ = false;
+  is_stepwise_ = after_packet != nullptr;
+  for (Attempt* const attempt : attempts) {
+    if (attempt->arrivals != nullptr)
+      std::erase_if(*attempt->arrivals, [&](const auto& first) {
+        return first.second == std::pair(attempt->source_port, attempt->ttl);
+      });
+    *attempt = {{attempt->first_hop, attempt->source_port, attempt->ttl, attempt->claims},
+                attempt->probe,
+                attempt->hop,
+                attempt->arrivals};
+    last_id_ = static_cast<std::uint16_t>((last_id_ % 0xffff) + 1);
+    Conversation& conversation = conversations_[last_id_] = {attempt, first_frame(*attempt, last_id_)};
+    send({attempt->hop, conversation.request}, conversation);
+  }
+  KILN_TRY(run_until_quiet());
+  while (!held_.empty()) {
+    Conversation& conversation = *held_.back();
+    held_.pop_back();
+    const Packet packet = conversation.last;
+    transmit(packet, conversation);
+    KILN_TRY(run_until_quiet());
+    KILN_TRY(after_packet(packet.frame));
+  }
+  conversations_.clear();
+  return {};
+}
+
+/// A missing packet may pass through ovn-controller for each DNS lookup, then for an ICMP error or a reset,
+/// and then for ARP.
+std::size_t Hosts::most_controller_passes() const {
+  std::size_t lookups = 0;
+  for (const auto& [id, conversation] : conversations_)
+    if (const Attempt& attempt = *conversation.attempt; attempt.is_lost())
+      lookups = std::max(lookups, most_dns_lookups(*attempt.probe, attempt.hop, forwarding_));
+  return lookups + 2;
+}
+
+Result<> Hosts::run_until_quiet() {
+  Wire& wire = testbed_.wire();
+  const Wire::Receive receive = [this](const std::string& interface, const Frame& frame) {
+    on_frame(interface, frame);
+  };
+  const auto must_wait = [&] {
+    return !wire.has_queued() && held_.empty() && std::ranges::any_of(conversations_, [](const auto& each) {
+      return each.second.attempt->is_lost();
+    });
+  };
+  while (wire.has_queued()) {
+    KILN_TRY(wire.flush(receive));
+    for (std::size_t passes = must_wait() ? most_controller_passes() : 0; passes > 0 && must_wait(); --passes)
+      KILN_TRY(await_controller(receive));
+  }
+  return {};
+}
+
+/// ovn-controller handles packets in order. Once it has rejected this one, it has handled all earlier ones.
+/// The hosts' answers stay queued meanwhile, because the rejection says nothing about later packets.
+Result<> Hosts::await_controller(const Wire::Receive& receive) {
+  const ovsdb::Deadline deadline(std::chrono::minutes(2));
+  const Frame knock{.kind = FrameKind::request,
+                    .source_mac = kControlMac,
+                    .destination_mac = kOutsideMac,
+                    .source = {false, 0xc0000201},
+                    .destination = {false, 0xc0000202},
+                    .protocol = Protocol::tcp,
+                    .source_port = ++knock_port_,
+                    .destination_port = 1};
+  controller_answered_ = false;
+  for (std::chrono::microseconds pause{50}; !controller_answered_;
+       pause = std::min(pause * 2, kKnockInterval)) {
+    if (deadline.left() == Duration{0})
+      return fail(ErrorCode::timed_out, "the sandbox's ovn-controller does not handle packets");
+    // The switch drops packets for a controller that is far behind.
+    if (pause == kKnockInterval) KILN_TRY(testbed_.check());
+    if (pause == kKnockInterval || pause.count() == 50)
+      KILN_TRY(testbed_.wire().send_now(kControlInterface, knock));
+    KILN_TRY(testbed_.wire().drain(receive));
+    if (!controller_answered_) std::this_thread::sleep_for(pause);
+  }
+  return testbed_.wire().drain(receive);
+}
+
+/// The sandbox has no tunnels, so the MTU of each host stands for the limit of the underlay.
+bool Hosts::exceeds_mtu(const std::string& interface, const Ip& own, int size, Attempt& attempt) const {
+  const auto port = network_.ports().find(interface);
+  if (attempt.probe->size == 0 || port == network_.ports().end()) return false;
+  const Port& host = port->second;
+  const std::optional<int> mtu =
+      host.address(own).value_or(host.addresses.empty() ? HostAddress{} : host.addresses.front()).mtu;
+  if (!mtu && size > config::kOverlayMtu)
+    end_with(attempt, true,
+             fmt::format(
+                 "nothing gives {} an MTU, so only the underlay decides whether {} bytes fit into a tunnel",
+                 interface, size));
+  return mtu && size > *mtu;
+}
+
+void Hosts::send(Packet packet, Conversation& conversation) {
+  Frame& frame = packet.frame;
+  // A host knows the MTU of its own interface.
+  while (frame.size > 0 && exceeds_mtu(packet.hop.interface, frame.source, frame.size, *conversation.attempt))
+    --frame.size;
+  int& mtu = conversation.attempt->mtu;
+  if (frame.size > 0 && frame.size < conversation.attempt->probe->size && (mtu == 0 || frame.size < mtu))
+    mtu = frame.size;
+  conversation.last = std::move(packet);
+  conversation.forwardings = 0;
+  if (is_stepwise_)
+    held_.push_back(&conversation);
+  else
+    transmit(conversation.last, conversation);
+}
+
+void Hosts::transmit(const Packet& packet, Conversation& conversation) {
+  Attempt& attempt = *conversation.attempt;
+  const FirstHop& hop = packet.hop;
+  Frame frame = packet.frame;
+  const auto note = [&](Reached reached, std::string reason) {
+    attempt.reached = reached;
+    if (!attempt.is_undecided) attempt.reason = std::move(reason);
+  };
+  if (!testbed_.wire().has(hop.interface))
+    return end_with(attempt, false, hop.interface + " is not connected to any chassis that is up");
+  const Neighbour neighbour{hop.interface, hop.vlan, hop.neighbour};
+  const bool is_forwarded = !frame.bytes.empty();
+  if (!hop.mac && hop.neighbour.is_link_local() && !neighbours_.contains(neighbour))
+    if (const std::optional<Mac> mac = mac_in_link_local(hop, network_)) neighbours_[neighbour] = *mac;
+  if (hop.mac || neighbours_.contains(neighbour)) {
+    frame.source_mac = hop.source_mac;
+    frame.destination_mac = hop.mac ? *hop.mac : neighbours_.at(neighbour);
+    frame.vlan = hop.vlan;
+    if (is_forwarded)
+      return testbed_.wire().send(hop.interface,
+                                  with_link_header(frame, frame.source_mac, frame.destination_mac, hop.vlan));
+    attempt.is_explained = false;
+    note(stage_of(frame.kind), loss_of(frame.kind, attempt.receiver));
+    return testbed_.wire().send(hop.interface, frame);
+  }
+  if (!is_forwarded) {
+    const bool is_request = frame.kind == FrameKind::request;
+    note(is_request ? Reached::source : Reached::target,
+         fmt::format("{}{} got no answer to its {} for {}", is_request ? "" : "the request arrived, but ",
+                     hop.interface, frame.source.v6 ? "neighbour solicitation" : "ARP request",
+                     hop.neighbour.text()));
+    attempt.is_explained = !forwarding_.is_answered(hop.on, hop.neighbour);
+  }
+  auto& queue = waiting_[neighbour];
+  queue.emplace_back(packet, &conversation);
+  // A physical router must not announce the packet's source as its own address.
+  const Ip asker = !is_forwarded ? frame.source : frame.source.v6 ? link_local_of(kOutsideMac) : Ip{};
+  if (queue.size() == 1)
+    testbed_.wire().send(hop.interface,
+                         {FrameKind::solicitation, hop.source_mac, 0, hop.vlan, asker, hop.neighbour});
+}
+
+void Hosts::on_frame(const std::string& interface, const Frame& frame) {
+  if (interface == kControlInterface) {
+    controller_answered_ =
+        controller_answered_ || (frame.kind == FrameKind::refusal && frame.destination_port == knock_port_);
+    return;
+  }
+  if (frame.kind == FrameKind::solicitation) return on_solicitation(interface, frame);
+  const auto found = network_.ports().find(interface);
+  const bool is_for_port =
+      found != network_.ports().end() && found->second.macs.contains(frame.destination_mac);
+  const bool has_outside = found == network_.ports().end() || found->second.is_gateway;
+  if (!is_for_port && !(has_outside && network_.is_outside_mac(frame.destination_mac))) return;
+  if (frame.kind == FrameKind::advertisement) return on_advertisement(interface, frame);
+  const Port* const port = is_for_port ? &found->second : nullptr;
+  // A router advertisement has no id.
+  const auto talk = frame.id != 0
+                        ? conversations_.find(frame.id)
+                        : std::ranges::find_if(conversations_, [&](const auto& each) {
+                            return each.second.attempt->probe->exchange == Exchange::router_solicitation &&
+                                   each.second.attempt->hop.interface == interface;
+                          });
+  if (talk == conversations_.end() || !talk->second.attempt->is_lost()) return;
+  Conversation& conversation = talk->second;
+  if (port == nullptr && forward(frame, conversation)) return;
+  if (frame.kind == FrameKind::refusal) return on_refusal(frame, conversation);
+  // OVN itself answers some requests. Any other packet must be the one that is on its way.
+  const FrameKind awaited = conversation.last.frame.kind;
+  if (frame.kind != awaited && !(frame.kind == FrameKind::reply && awaited == FrameKind::request)) return;
+  if (frame.is_from_client())
+    on_client_packet(interface, port, frame, conversation);
+  else
+    on_server_packet(interface, port, frame, conversation);
+}
+
+void Hosts::on_solicitation(const std::string& interface, const Frame& frame) {
+  if (frame.source == frame.destination) return;  // an announcement
+  if (network_.is_router_mac(frame.source_mac) && !network_.physical_owners(frame.destination).empty())
+    router_asked_router_ = true;
+  const auto port = network_.ports().find(interface);
+  Mac own = kOutsideMac;
+  if (port != network_.ports().end() && has_address(port->second, frame.destination)) {
+    own = port->second.address(frame.destination).value_or(HostAddress{}).mac;
+  } else {
+    const auto is_here = [&](const Localnet& localnet) { return localnet.interface == interface; };
+    const bool has_outside = port == network_.ports().end() ||
+                             std::ranges::any_of(network_.switches().at(port->second.on).localnets, is_here);
+    const auto is_claimed = [&](const Claim& claim) { return claim.ip == frame.destination; };
+    if (!has_outside || !network_.outside_answers(interface, frame.vlan, frame.destination) ||
+        std::ranges::any_of(claims_, is_claimed))
+      return;
+  }
+  router_is_learning_ = router_is_learning_ || network_.is_router_mac(frame.source_mac);
+  testbed_.wire().send(interface, {FrameKind::advertisement, own, frame.source_mac, frame.vlan,
+                                   frame.destination, frame.source});
+}
+
+void Hosts::on_advertisement(const std::string& interface, const Frame& frame) {
+  const Neighbour neighbour{interface, frame.vlan, frame.source};
+  auto waiting = waiting_.extract(neighbour);
+  if (waiting.empty()) return;
+  neighbours_[neighbour] = frame.source_mac;
+  for (const auto& [packet, conversation] : waiting.mapped()) transmit(packet, *conversation);
+}
+
+/// Returns true if the physical routers take the frame back to OVN.
+bool Hosts::forward(const Frame& frame, Conversation& conversation) {
+  const Probe& probe = *conversation.attempt->probe;
+  for (const End* const end : {&probe.from, &probe.to})
+    if (end->is_outside && end->ip == frame.destination) return false;
+  const std::vector<FirstHop>& hops = forwarding_.hops_of_physical_router(frame.destination);
+  if (++conversation.forwardings <= kMostForwardings)
+    for (const FirstHop& hop : hops) transmit({hop, frame}, conversation);
+  return !hops.empty();
+}
+
+void Hosts::on_refusal(const Frame& frame, Conversation& conversation) {
+  Attempt& attempt = *conversation.attempt;
+  Packet packet = conversation.last;
+  if (frame.mtu == 0) {
+    if (!std::exchange(attempt.is_explained, true)) attempt.reason += "; OVN refused it";
+  } else if (frame.destination == packet.frame.source &&
+             frame.refused_destination == packet.frame.destination && frame.mtu < packet.frame.size &&
+             ++conversation.corrections <= kMostCorrections) {
+    packet.frame.size = frame.mtu;
+    send(std::move(packet), conversation);
+  } else {
+    end_with(
+        attempt, false,
+        fmt::format("a packet of {} bytes is too large, and its sender cannot use the ICMP error about it",
+                    packet.frame.size));
+  }
+}
+
+void Hosts::on_client_packet(const std::string& interface, const Port* port, const Frame& frame,
+                             Conversation& conversation) {
+  Attempt& attempt = *conversation.attempt;
+  const Probe& probe = *attempt.probe;
+  if (port != nullptr && port->is_remote)
+    return end_with(
+        attempt, true,
+        "the request leaves through port " + interface + ", and kiln cannot know what lies behind it");
+  const bool is_own = port != nullptr && has_address(*port, frame.destination);
+  const bool is_for_outside =
+      network_.is_outside(frame.destination) || (probe.to.is_outside && probe.to.ip == frame.destination);
+  if (port != nullptr && !is_own && !is_for_outside)
+    return end_with(
+        attempt, true,
+        "the request was routed to " + interface + ", and kiln cannot know whether that host forwards it");
+  if (!forwarding_.is_target(probe, {is_own ? port : nullptr, {frame.destination, frame.destination_port}})) {
+    attempt.is_elsewhere = probe.via.has_value();
+    attempt.other_receiver = interface;
+    if (frame.kind == FrameKind::request)
+      end_with(attempt, false, "the request did not arrive, but went to " + interface);
+    return;
+  }
+  if (!is_own && !is_for_outside)
+    attempt.doubt = fmt::format(
+        "the request for {} left through {}, although a logical network uses that address, and kiln cannot "
+        "know whether an outside host has it; connect the router to that network, or use another address",
+        frame.destination.text(), interface);
+  if (exceeds_mtu(interface, frame.destination, frame.size, attempt))
+    return end_with(attempt, false,
+                    fmt::format("a packet of {} bytes exceeds the MTU of {}, and its sender is not told",
+                                frame.size, interface));
+  attempt.is_elsewhere = false;
+  if (is_own && frame.kind == FrameKind::request) {
+    std::string doubt = reply_depends_on_hairpin(probe, frame, *port, network_);
+    if (doubt.empty() && testbed_.chassis().several_may_be_up())
+      doubt = reply_depends_on_chassis(probe, frame, *port, forwarding_);
+    if (!doubt.empty()) {
+      attempt.reached = Reached::target;
+      attempt.receiver = interface;
+      return end_with(attempt, true, std::move(doubt));
+    }
+  }
+  const Via client{frame.source, frame.source_port};
+  if (frame.kind == FrameKind::request) conversation.client = client;
+  if (client != conversation.client && !attempt.doubt.empty()) return end_with(attempt, true, attempt.doubt);
+  if (client != conversation.client)
+    return end_with(
+        attempt, false,
+        fmt::format("the SYN came from {} port {}, but a later segment from {} port {}, so the target "
+                    "resets the connection",
+                    conversation.client.ip.text(), conversation.client.port, client.ip.text(), client.port));
+  if (frame.kind == FrameKind::acknowledgement) return complete(attempt);
+  if (attempt.arrivals != nullptr && attempt.receiver.empty()) {
+    const std::pair own(attempt.source_port, attempt.ttl);
+    const auto first =
+        attempt.arrivals->try_emplace({interface, {frame.destination, frame.destination_port}}, own).first;
+    attempt.is_duplicate = first->second != own;
+    if (attempt.is_duplicate) return;
+  }
+  attempt.receiver = interface;
+  answer(interface, is_own ? port : nullptr, frame, conversation);
+}
+
+/// `port` is null unless the host has the packet's destination address.
+void Hosts::answer(const std::string& interface, const Port* port, const Frame& frame,
+                   Conversation& conversation) {
+  Attempt& attempt = *conversation.attempt;
+  Frame reply{.kind = frame.kind == FrameKind::request ? FrameKind::reply : FrameKind::data_reply,
+              .source = frame.destination,
+              .destination = frame.source,
+              .protocol = frame.protocol,
+              .source_port = frame.destination_port,
+              .destination_port = frame.source_port,
+              .id = frame.id,
+              .header = conversation.request.header,
+              .size = conversation.last.frame.size == 0 ? 0 : frame.size,
+              .payload = frame.payload.empty() ? "" : empty_dns_answer(frame.payload)};
+  const FirstHop back{interface, frame.vlan, frame.destination_mac, frame.source_mac};
+  if (port == nullptr) {
+    attempt.is_untranslated = !network_.ports().contains(interface) &&
+                              frame.source == conversation.request.source && frame.source.is_private() &&
+                              !frame.destination.is_private() &&
+                              network_.needs_route_back(frame.source_mac, frame.source, frame.destination);
+    return send({back, std::move(reply)}, conversation);
+  }
+  const std::vector<FirstHop> hops = first_hops({interface, frame.destination}, frame.source, network_);
+  if (hops.empty()) {
+    attempt.reached = Reached::target;
+    return end_with(attempt, false,
+                    "the request arrived, but " + interface + " has no route back to " + frame.source.text());
+  }
+  // Unless the rows name its gateways, the host uses the one that the request came from.
+  const auto turn =
+      (static_cast<std::size_t>(attempt.source_port) * 31) + static_cast<std::size_t>(attempt.ttl);
+  send({hops.size() == 1 || hops.front().is_arbitrary ? hops[turn % hops.size()] : back, std::move(reply)},
+       conversation);
+}
+
+void Hosts::on_server_packet(const std::string& interface, const Port* port, const Frame& frame,
+                             Conversation& conversation) {
+  Attempt& attempt = *conversation.attempt;
+  const Probe& probe = *attempt.probe;
+  const Frame& request = conversation.request;
+  const bool is_at_source =
+      port == nullptr ? attempt.hop.source_mac == kOutsideMac : interface == attempt.hop.interface;
+  if (!is_at_source) {
+    if (port != nullptr && (port->is_remote || !has_address(*port, frame.destination)))
+      return end_with(
+          attempt, true,
+          "the reply was routed to " + interface + ", and kiln cannot know whether that host forwards it");
+    return end_with(attempt, false,
+                    "the request arrived at " + attempt.receiver + ", but the reply went to " + interface);
+  }
+  const bool may_be_from_ovn =
+      probe.exchange != Exchange::connection || (probe.to.port.empty() && !probe.via);
+  if (attempt.receiver.empty() && !may_be_from_ovn) return;
+  if (probe.is_unicast() &&
+      (frame.source != request.destination || frame.destination != request.source ||
+       frame.source_port != request.destination_port || frame.destination_port != request.source_port)) {
+    // After the handshake, the connection has got further than that.
+    if (frame.kind == FrameKind::reply) attempt.reached = Reached::wrong_address;
+    attempt.reason = fmt::format(
+        "the request was sent to {} port {}, but the {} came from {} port {}, so the source ignores it",
+        request.destination.text(), request.destination_port,
+        frame.kind == FrameKind::reply ? "reply" : "data", frame.source.text(), frame.source_port);
+    return;
+  }
+  if (exceeds_mtu(interface, frame.destination, frame.size, attempt))
+    return end_with(attempt, false,
+                    fmt::format("a reply of {} bytes exceeds the MTU of {}, and its sender is not told",
+                                frame.size, interface));
+  attempt.answer = frame.payload;
+  if (frame.protocol != Protocol::tcp) return complete(attempt);
+  Frame next = request;
+  next.kind = frame.kind == FrameKind::reply ? FrameKind::data : FrameKind::acknowledgement;
+  next.size = frame.kind == FrameKind::reply ? probe.size : 0;
+  send({attempt.hop, std::move(next)}, conversation);
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,117 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "base/error.h"
+#include "checks/packets/frame.h"
+#include "checks/paths/first_hop.h"
+#include "checks/paths/forwarding.h"
+#include "checks/probes/probe.h"
+#include "checks/testbed/testbed.h"
+
+namespace kiln::checks {
+
+/// For each host and address that a way of a probe has led to, the source port and TTL of the first attempt.
+using FirstArrivals = std::map<std::pair<std::string, Via>, std::pair<int, int>>;
+
+/// One conversation of a probe, and what became of it.
+struct Attempt : Sent {
+  const Probe* probe = nullptr;
+  FirstHop hop = {};
+  /// If it is set, the attempt ends as a duplicate at a host that another has reached.
+  FirstArrivals* arrivals = nullptr;
+  bool is_duplicate = false;
+  std::string reason = {};
+  std::string answer = {};
+  bool is_undecided = false;
+  std::string doubt = {};  ///< why the attempt is undecided if it succeeds
+  /// It failed, and something besides the loss shows why: a refusal, or its arrival at another host.
+  bool is_explained = false;
+  bool is_elsewhere = false;  ///< the request reached another host than the target
+  bool is_untranslated = false;
+  std::string other_receiver = {};  ///< with `is_elsewhere`
+
+  bool succeeded() const { return reached == Reached::source_again; }
+  bool is_lost() const { return !succeeded() && !is_duplicate; }
+};
+
+/// Plays every host of a testbed, and the physical routers: it resolves next hops, answers ARP and neighbour
+/// discovery, and carries each conversation to its end.
+class Hosts {
+ public:
+  /// Is called when nothing more can happen to a packet, before the next one is sent.
+  using AfterPacket = std::function<Result<>(const Frame& sent)>;
+
+  Hosts(Testbed& testbed, const Forwarding& forwarding)
+      : testbed_(testbed), forwarding_(forwarding), network_(forwarding.network()) {}
+
+  /// Runs attempts that have the same claims at the same time.
+  Result<> play(const std::vector<Attempt*>& attempts, const AfterPacket& after_packet = {});
+  /// Gives each shared address back to its first holder, as other users of the testbed expect.
+  Result<> release_claims() { return take({}); }
+  /// True if a router was told a neighbour's address in the last play(). It loses or delays packets then.
+  bool router_was_learning() const { return router_is_learning_; }
+  /// True if one router has asked for the address of another since that was last taken. No host sees the
+  /// answer.
+  bool has_questions_between_routers() const { return router_asked_router_; }
+  bool take_questions_between_routers() { return std::exchange(router_asked_router_, false); }
+
+ private:
+  struct Packet {
+    FirstHop hop;
+    Frame frame;
+  };
+  struct Conversation {
+    Attempt* attempt = nullptr;
+    Frame request = {};
+    Packet last = {};  ///< the latest that one of its ends has sent
+    Via client = {};   ///< the source of the request, as its target saw it
+    int corrections = 0;
+    int forwardings = 0;
+  };
+  using Neighbour = std::tuple<std::string, int, Ip>;  ///< an interface, a VLAN and an address
+
+  Result<> take(const std::vector<Claim>& claims);
+  bool has_address(const Port& port, const Ip& ip) const;
+  std::size_t most_controller_passes() const;
+  Result<> run_until_quiet();
+  Result<> await_controller(const Wire::Receive& receive);
+  void send(Packet packet, Conversation& conversation);
+  void transmit(const Packet& packet, Conversation& conversation);
+  bool exceeds_mtu(const std::string& interface, const Ip& own, int size, Attempt& attempt) const;
+
+  void on_frame(const std::string& interface, const Frame& frame);
+  void on_solicitation(const std::string& interface, const Frame& frame);
+  void on_advertisement(const std::string& interface, const Frame& frame);
+  bool forward(const Frame& frame, Conversation& conversation);
+  void on_refusal(const Frame& frame, Conversation& conversation);
+  void on_client_packet(const std::string& interface, const Port* port, const Frame& frame,
+                        Conversation& conversation);
+  void answer(const std::string& interface, const Port* port, const Frame& frame, Conversation& conversation);
+  void on_server_packet(const std::string& interface, const Port* port, const Frame& frame,
+                        Conversation& conversation);
+
+  Testbed& testbed_;
+  const Forwarding& forwarding_;
+  const Network& network_;
+  std::vector<Claim> claims_;
+  std::uint16_t last_id_ = 0;
+  std::map<std::uint16_t, Conversation> conversations_;
+  std::map<Neighbour, Mac> neighbours_;
+  std::map<Neighbour, std::vector<std::pair<Packet, Conversation*>>> waiting_;
+  bool is_stepwise_ = false;
+  std::vector<Conversation*> held_;  ///< whose `last` waits for AfterPacket
+  bool router_is_learning_ = false;
+  bool router_asked_router_ = false;
+  bool controller_answered_ = false;
+  std::uint16_t knock_port_ = 0;  ///< of the latest packet that ovn-controller must reject
+};
+
+}  // namespace kiln::checks

@@ -1,0 +1,80 @@
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/error.h"
+#include "checks/packets/hosts.h"
+#include "checks/paths/forwarding.h"
+#include "checks/probes/columns.h"
+#include "checks/probes/probe.h"
+#include "checks/testbed/testbed.h"
+
+namespace kiln::checks {
+
+/// Decides which attempts cover a probe, sends them, and repeats those that were lost for no known reason.
+class Prober {
+ public:
+  Prober(Testbed& testbed, const Forwarding& forwarding, const UnsupportedSettings& unsupported,
+         std::vector<int> source_ports);
+
+  /// One outcome for each probe. A denial with Outcome::unexplained has only one witness so far.
+  /// `on_progress` receives the number of probes that are done.
+  Result<std::vector<Outcome>> run(const std::vector<Probe>& probes,
+                                   const std::function<void(std::size_t)>& on_progress);
+  /// Repeats one attempt, packet by packet, and returns how far it got.
+  Result<Reached> replay(const Probe& probe, const Sent& sent, const Hosts::AfterPacket& after_packet);
+  Result<> release_claims() { return hosts_.release_claims(); }
+
+ private:
+  /// A first hop of a probe, as the rows describe it.
+  struct Way {
+    FirstHop hop;
+    bool is_open = true;  ///< false if the rows show that the request cannot arrive
+    std::size_t choices = 1;
+    bool has_one_balancer = false;  ///< each choice leads to another target
+    bool has_backends = false;
+    std::string doubt = {};     ///< why its result may not hold on the hosts
+    bool doubts_denial = true;  ///< false if only a success may not
+    FirstArrivals arrivals = {};
+  };
+  struct Trial {
+    std::size_t position = 0;  ///< of the probe
+    const Probe* probe = nullptr;
+    std::vector<Way> ways = {};
+    std::vector<std::vector<Claim>> claims = {};  ///< each assignment of the shared addresses on its ways
+    std::optional<Claim> unassigned = {};
+    std::vector<Attempt> attempts = {};
+    bool teaches = false;  ///< it is the first for one of Course::physical_neighbours
+  };
+
+  std::optional<Outcome> outcome_without_packets(const Probe& probe) const;
+  std::optional<Outcome> prepare(Trial& trial, std::set<std::string>& labels);
+  bool is_open(const Course& course) const;
+  void add_attempts(Trial& trial) const;
+  Result<> decide(std::span<Trial> trials, const std::function<void(std::size_t)>& on_progress);
+  Result<> repeat_lost(std::span<Trial> trials);
+  static Outcome combine(const Trial& trial);
+  static void list_attempts(const Trial& trial, Outcome& outcome);
+
+  Result<> send(const std::vector<Attempt*>& attempts);
+  Result<> send_round(std::vector<Attempt*> attempts, const Hosts::AfterPacket& after_packet = {});
+
+  Testbed& testbed_;
+  const Forwarding& forwarding_;
+  const Network& network_;
+  Hosts hosts_;
+  const UnsupportedSettings& unsupported_;
+  std::vector<int> source_ports_;
+  std::set<std::pair<Uuid, Ip>> resolved_;  ///< Course::physical_neighbours of all probes so far
+  std::size_t used_ports_ = 0;
+  bool had_fixed_ports_ = false;  ///< in the last round
+};
+
+}  // namespace kiln::checks

@@ -1,0 +1,31 @@
+#pragma once
+
+#include <cstddef>
+#include <string>
+
+#include "checks/paths/forwarding.h"
+#include "checks/paths/network.h"
+#include "checks/probes/probe.h"
+
+/// On a switch with DNS records, UDP to port 53 passes through ovn-controller. OVN's answers skip the
+/// `to-lport` ACLs, and so do the other packets from port 53 that it takes for such answers.
+
+namespace kiln::checks {
+
+inline constexpr int kDnsPort = 53;
+
+/// False for a router.
+bool has_dns_records(const Uuid& datapath, const Network& network);
+
+/// True if the request may arrive although a rule drops it.
+bool may_pass_as_dns_answer(const Probe& probe);
+
+/// How often the request or the reply of a probe may go to ovn-controller for a lookup. Each switch with DNS
+/// records does its own, also for a datagram that comes from a router.
+std::size_t most_dns_lookups(const Probe& probe, const FirstHop& hop, const Forwarding& forwarding);
+
+/// Says which datagrams pass the ACLs of the probe's target although it was denied, or returns "".
+std::string dns_exemption(const Probe& probe, bool covers_dns_port, const std::string& ovn_version,
+                          const Network& network);
+
+}  // namespace kiln::checks

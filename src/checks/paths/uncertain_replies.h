@@ -1,0 +1,26 @@
+#pragma once
+
+#include <string>
+
+#include "checks/packets/frame.h"
+#include "checks/paths/forwarding.h"
+#include "checks/probes/probe.h"
+
+/// Replies whose fate depends on more than the rows. `request` is the packet as it has arrived at its target.
+/// The functions that return text give the cause, or "".
+
+namespace kiln::checks {
+
+/// After a backend has reached itself through a VIP, its switch keeps a flow that turns back all its replies
+/// to the hairpin's source (add_lb_vip_hairpin_reply_action() in ovn-controller). Returns that VIP, or null.
+const Translation* hairpin_taking_reply(const Probe& probe, const Frame& request, const Port& target,
+                                        const Network& network);
+std::string reply_depends_on_hairpin(const Probe& probe, const Frame& request, const Port& target,
+                                     const Network& network);
+
+/// A router reverses its DNAT before it routes a reply if the reply goes to the address of a VIP
+/// (`lr_in_defrag`). Only the gateway chassis knows the connection, so the others route by the inner address.
+std::string reply_depends_on_chassis(const Probe& probe, const Frame& request, const Port& target,
+                                     const Forwarding& forwarding);
+
+}  // namespace kiln::checks

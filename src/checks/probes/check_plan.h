@@ -1,0 +1,55 @@
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <vector>
+
+#include "base/error.h"
+#include "checks/compare/pair_paths.h"
+#include "checks/packets/examiner.h"
+#include "checks/paths/analysis.h"
+#include "checks/probes/classes.h"
+#include "checks/probes/expand.h"
+#include "checks/probes/sampler.h"
+#include "checks/testbed/testbed.h"
+#include "model/spec.h"
+
+namespace kiln::checks {
+
+/// The probes for all checks of a run. Only run() needs a sandbox.
+class CheckPlan {
+ public:
+  /// It fails if the checks exceed a limit. For checks that pass on a `later` version of the network, only
+  /// the paths that have changed are probed. Another thread may use that network meanwhile. The testbed must
+  /// outlive the plan.
+  static Result<std::unique_ptr<CheckPlan>> make(const std::vector<CheckSpec>& checks, const Testbed& testbed,
+                                                 const Network* later = nullptr);
+
+  /// False if a sandbox has turned out to have other rows than expected.
+  bool is_for(const Network& network, const Network* later) const {
+    return &analysis_.network == &network && later_ == later;
+  }
+  Analysis& analysis() { return analysis_; }
+  std::vector<int> source_ports() const { return distinctions_.source_ports(); }
+  const Expansion& expansion(std::size_t check) const { return expansions_[check]; }
+
+  /// Returns the probes that were sent for each check.
+  Result<std::vector<std::vector<Examination>>> run(Examiner& examiner);
+
+ private:
+  CheckPlan(const Network& network, const Network* later)
+      : later_(later), analysis_(network), distinctions_({&network}) {}
+
+  Result<> add(const std::vector<CheckSpec>& checks, const Testbed& testbed);
+  Result<> count_pairs(const std::vector<CheckSpec>& checks) const;
+
+  const Network* later_;
+  Analysis analysis_;
+  Distinctions distinctions_;
+  PortClasses port_classes_{distinctions_};
+  Sampler sampler_{analysis_, distinctions_};
+  std::vector<Expansion> expansions_;
+  std::vector<std::size_t> ends_;  ///< for each check, the number after that of its last probe
+};
+
+}  // namespace kiln::checks

@@ -1,0 +1,239 @@
+#include "checks/probes/host.h"
+
+#include <algorithm>
+#include <bit>
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+#include <variant>
+
+#include "base/address_pool.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "config/sugar/subnet_options.h"
+#include "network/ports.h"
+
+namespace kiln::checks {
+namespace {
+
+constexpr int kEthernetMtu = 1500;
+
+using network::default_route_by;
+
+void configure_by_dhcp(const network::Row& dhcp, Port& port) {
+  std::optional<Prefix> subnet = Prefix::parse(dhcp.text("cidr"));
+  const auto leased = std::ranges::find_if(
+      port.addresses, [&](const HostAddress& one) { return subnet && subnet->contains(one.ip); });
+  if (!subnet || leased == port.addresses.end()) return;
+  const Prefix served = *subnet;
+  if (const auto mask = Ip::parse(dhcp.option("netmask")))
+    subnet = Prefix{leased->ip, std::popcount(static_cast<std::uint32_t>(mask->value))};
+  for (HostAddress& address : port.addresses) {
+    address.mtu = number_in<int>(dhcp.option("mtu"));
+    if (!served.contains(address.ip)) continue;
+    address.subnet = subnet->network();
+    address.routes = network::routes_from_dhcp(dhcp);
+  }
+}
+
+/// A host prefers the routers with the highest preference for each prefix (RFC 4191).
+void configure_by_advertisements(const std::vector<network::Link>& links,
+                                 std::vector<HostAddress>& addresses) {
+  std::vector<std::pair<int, HostRoute>> offered;
+  std::optional<int> mtu;
+  const auto rank = [](const std::string& word) {
+    return word.starts_with("HIGH") ? 2 : word.starts_with("LOW") ? 0 : 1;
+  };
+  for (const network::Link& link : links) {
+    const TextMap settings = link.router_port->map("ipv6-ra-configs");
+    const auto mac = parse_mac(link.router_port->text("mac"));
+    if (!settings.contains("address_mode") || !link.is_enabled() || !mac) continue;
+    const auto setting = [&](const char* key) { return link.router_port->entry("ipv6-ra-configs", key); };
+    const Ip gateway = link_local_of(*mac);
+    offered.emplace_back(rank(setting("router_preference")), default_route_by(gateway));
+    for (const std::string& entry : split(setting("route_info"), ','))
+      if (const auto prefix = Prefix::parse(entry.substr(entry.find('-') + 1)))
+        offered.push_back({rank(entry), {prefix->network(), gateway}});
+    if (const auto announced = number_in<int>(setting("mtu"))) mtu = announced;
+  }
+  std::vector<HostRoute> routes;
+  for (const auto& [preference, route] : offered)
+    if (std::ranges::none_of(offered, [&](const auto& other) {
+          return other.second.prefix == route.prefix && other.first > preference;
+        }))
+      routes.push_back(route);
+  for (HostAddress& address : addresses) {
+    if (!address.ip.v6 || routes.empty()) continue;
+    address.routes = routes;
+    if (mtu) address.mtu = mtu;
+  }
+}
+
+void configure_by_workload(const WorkloadSpec& workload, Port& port) {
+  port.workload = workload.name;
+  port.node = workload.node;
+  const std::vector<std::string> ips = workload.ips();
+  std::vector<std::string> gateways = workload.other_gateways;
+  gateways.insert(gateways.begin(), workload.gateway);
+  gateways.resize(ips.size());
+  const bool is_static = workload.has_namespace() && !workload.dhcp;
+  for (std::size_t at = 0; at < ips.size(); ++at) {
+    const std::optional<Prefix> own = Prefix::parse(ips[at]);
+    if (!own || port.macs.empty()) continue;
+    auto address = std::ranges::find(port.addresses, own->address, &HostAddress::ip);
+    // The workload has the addresses of its port, which may be others than the configuration would allocate.
+    if (address == port.addresses.end() && workload.has_default_ips) {
+      address =
+          std::ranges::find_if(port.addresses, [&](const HostAddress& one) { return own->contains(one.ip); });
+      if (address == port.addresses.end()) continue;
+    }
+    if (address == port.addresses.end())
+      address = port.addresses.insert(address, {own->address, *port.macs.begin()});
+    if (!is_static && address->routes) continue;
+    address->subnet = own->network();
+    address->routes.reset();
+    if (const auto gateway = Ip::parse(gateways[at])) address->routes = {{default_route_by(*gateway)}};
+  }
+  for (HostAddress& address : port.addresses)
+    if (is_static) address.mtu = workload.mtu;
+}
+
+/// An entry of port security with IPv4 addresses alone drops IPv6. A network whose host bits are set allows
+/// only that address.
+void read_port_security(const network::Row& row, Port& port) {
+  const std::vector<std::string> entries = row.column("port_security").as_strings();
+  port.is_secured = !entries.empty();
+  bool has_ipv6 = entries.empty();
+  for (std::string entry : entries) {
+    std::ranges::replace(entry, ',', ' ');
+    const std::optional<Mac> mac = parse_mac(entry.substr(0, entry.find(' ')));
+    if (!mac) continue;
+    port.macs.insert(*mac);
+    const std::vector<Prefix> listed =
+        addresses_in_option(entry.substr(std::min(entry.find(' '), entry.size())));
+    has_ipv6 = has_ipv6 || listed.empty() ||
+               std::ranges::any_of(listed, [](const Prefix& one) { return one.address.v6; });
+    for (const Prefix& written : listed)
+      if (const Prefix prefix = written == written.network() ? written : Prefix::of(written.address);
+          prefix != Prefix::of(prefix.address) || !port.is_assigned(prefix.address))
+        port.allowed.push_back({prefix, *mac});
+  }
+  if (has_ipv6 && !port.addresses.empty()) port.link_local = link_local_of(port.addresses.front().mac);
+  // Without port security, only the configuration knows the shared addresses.
+  if (row.spec() != nullptr && !port.is_secured && !port.macs.empty())
+    for (const std::string& text : row.spec()->texts("shared-addresses"))
+      if (const auto ip = Ip::parse(text)) port.allowed.push_back({Prefix::of(*ip), *port.macs.begin()});
+}
+
+/// Adds the addresses of SLAAC, and the link-local ones of further MAC addresses, as far as port security
+/// lets them pass.
+void add_derived_addresses(const network::Row& row, const std::vector<network::Link>& links, Port& port) {
+  if (!port.link_local) return;
+  const auto names_no_address = [](const std::string& entry) { return addresses_in_option(entry).empty(); };
+  const bool may_use_any = std::ranges::all_of(row.column("port_security").as_strings(), names_no_address);
+  for (const network::Link& link : links) {
+    const std::string mode = link.router_port->entry("ipv6-ra-configs", "address_mode");
+    if (!may_use_any || (mode != "slaac" && mode != "dhcpv6_stateless")) continue;
+    for (const Prefix& subnet : networks_of(*link.router_port))
+      for (const Mac mac : port.macs)
+        if (subnet.address.v6 && subnet.length == 64 && !port.is_assigned(eui64_address(subnet, mac)))
+          port.derived.push_back({eui64_address(subnet, mac), mac, subnet.network()});
+  }
+  configure_by_advertisements(links, port.derived);
+  for (const Mac mac : port.macs)
+    if (const Ip ip = link_local_of(mac); ip != port.link_local)
+      port.derived.push_back({ip, mac, Prefix{ip, 64}.network(), std::vector<HostRoute>()});
+  for (const HostAddress& address : port.derived)
+    port.allowed.push_back({Prefix::of(address.ip), address.mac});
+}
+
+std::optional<int> mtu_of_switch(const network::Model& model, const network::Row& on) {
+  const RowSpec* const spec = on.spec();
+  if (spec != nullptr && !spec->texts("subnet").empty())
+    if (const std::optional<int> announced = config::announced_mtu(*spec)) return announced;
+  return model.localnets_of(on).empty() ? std::nullopt : std::optional(kEthernetMtu);
+}
+
+}  // namespace
+
+Ip link_local_of(Mac mac) {
+  return eui64_address({{true, Number{0xfe80} << 112}, 64}, mac);
+}
+
+bool Port::is_assigned(const Ip& ip) const {
+  return std::ranges::find(addresses, ip, &HostAddress::ip) != addresses.end();
+}
+
+std::optional<HostAddress> Port::address(const Ip& ip) const {
+  if (const auto own = std::ranges::find(addresses, ip, &HostAddress::ip); own != addresses.end())
+    return *own;
+  if (const auto own = std::ranges::find(derived, ip, &HostAddress::ip); own != derived.end()) return *own;
+  if (ip == link_local)
+    return HostAddress{ip, addresses.front().mac, Prefix{ip, 64}.network(), std::vector<HostRoute>(),
+                       addresses.front().mtu};
+  const auto entry =
+      std::ranges::find_if(allowed, [&](const AllowedAddresses& one) { return one.prefix.contains(ip); });
+  if (entry == allowed.end()) return std::nullopt;
+  auto like = std::ranges::find_if(
+      addresses, [&](const HostAddress& one) { return one.subnet && one.subnet->contains(ip); });
+  if (like == addresses.end())
+    like = std::ranges::find_if(addresses, [&](const HostAddress& one) { return one.ip.v6 == ip.v6; });
+  HostAddress further = like == addresses.end() ? HostAddress{} : *like;
+  further.ip = ip;
+  further.mac = entry->mac;
+  return further;
+}
+
+bool has_simulated_host(const network::Row& port) {
+  const std::string& type = port.text("type");
+  return is_host_port(port) || type == "remote" || type == "l2gateway" || type == "vtep";
+}
+
+std::vector<const network::Row*> virtual_parents(const network::Model& model, const network::Row& port) {
+  std::vector<const network::Row*> parents;
+  if (port.text("type") != "virtual") return parents;
+  for (const std::string& name : split(port.option("virtual-parents"), ','))
+    if (const network::Row* parent = model.named(catalog::logical_switch_port(), std::string(trim(name)));
+        parent != nullptr && parent->parent == port.parent && parent->text("type").empty())
+      parents.push_back(parent);
+  return parents;
+}
+
+void configure_host(const network::Model& model, const network::Row& row, const WorkloadSpec* workload,
+                    Port& port) {
+  for (const auto& [mac, ips] : addresses_of(row)) {
+    if (!mac) continue;
+    port.macs.insert(*mac);
+    for (const auto& [ip, length] : ips)
+      if (ip.is_unicast() && !port.is_assigned(ip)) port.addresses.push_back({ip, *mac});
+  }
+  if (const network::Row* dhcp = model.reference(row, "dhcpv4-options")) configure_by_dhcp(*dhcp, port);
+  const std::vector<network::Link>& links = model.links_of(*row.parent);
+  configure_by_advertisements(links, port.addresses);
+  std::vector<Prefix> subnets;
+  for (const network::Link& link : links)
+    std::ranges::copy(networks_of(*link.router_port), std::back_inserter(subnets));
+  if (const auto subnet = Prefix::parse(row.parent->entry("other-config", "subnet")))
+    subnets.push_back(*subnet);
+  for (HostAddress& address : port.addresses) {
+    for (const Prefix& subnet : subnets)
+      if (!address.subnet && subnet.contains(address.ip)) address.subnet = subnet.network();
+    if (!address.mtu) address.mtu = mtu_of_switch(model, *row.parent);
+  }
+  if (workload != nullptr) configure_by_workload(*workload, port);
+  read_port_security(row, port);
+  add_derived_addresses(row, links, port);
+}
+
+std::optional<Ip> name_server_of(const network::Model& model, const network::Row& port) {
+  std::string offered;
+  for (const char* const key : {"dhcpv4-options", "dhcpv6-options"})
+    if (const network::Row* dhcp = model.reference(port, key)) offered += ' ' + dhcp->option("dns_server");
+  for (const network::Link& link : model.links_of(*port.parent))
+    offered += ' ' + link.router_port->entry("ipv6-ra-configs", "rdnss");
+  const std::vector<Prefix> servers = addresses_in_option(offered);
+  return servers.empty() ? std::nullopt : std::optional(servers.front().address);
+}
+
+}  // namespace kiln::checks

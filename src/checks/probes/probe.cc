@@ -1,0 +1,81 @@
+#include "checks/probes/probe.h"
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/lower_case.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "model/trouble.h"
+
+namespace kiln::checks {
+
+std::string_view to_string(Protocol protocol) {
+  return protocol == Protocol::tcp ? "tcp" : protocol == Protocol::udp ? "udp" : "icmp";
+}
+
+std::string_view to_string(Verdict verdict) {
+  switch (verdict) {
+    case Verdict::allow:
+      return "allow";
+    case Verdict::deny:
+      return "deny";
+    case Verdict::partial:
+      return "partial";
+    case Verdict::unknown:
+      break;
+  }
+  return "unknown";
+}
+
+std::optional<Service> Service::parse(std::string_view text) {
+  std::vector<std::string> words = split(lower_case(text), '/');
+  if (words == std::vector<std::string>{"icmp"}) return Service{};
+  if (words.size() != 2) return std::nullopt;
+  if (number_in<int>(words[0])) std::swap(words[0], words[1]);
+  const int number = number_in<int>(words[1]).value_or(0);
+  if ((words[0] != "tcp" && words[0] != "udp") || number < 1 || number > 65535) return std::nullopt;
+  return Service{words[0] == "tcp" ? Protocol::tcp : Protocol::udp, number};
+}
+
+std::string Service::text() const {
+  return std::string(to_string(protocol)) + (protocol == Protocol::icmp ? "" : '/' + std::to_string(port));
+}
+
+std::vector<std::pair<std::string, int>> Header::unusual(Protocol protocol) const {
+  std::vector<std::pair<std::string, int>> fields;
+  for (const auto& [name, member] :
+       {std::pair(protocol == Protocol::udp ? "udp.src" : "tcp.src", &Header::source_port),
+        std::pair("ip.dscp", &Header::dscp), std::pair("ip.ecn", &Header::ecn),
+        std::pair("ip.ttl", &Header::ttl), std::pair("ip6.label", &Header::flow_label),
+        std::pair("tcp.flags", &Header::tcp_flags)})
+    if (this->*member != Header().*member) fields.emplace_back(name, this->*member);
+  return fields;
+}
+
+std::string Probe::text(std::string_view arrow) const {
+  const auto shown = [](const End& end) {
+    return end.port.empty() ? end.ip.text() : end.port + " (" + end.ip.text() + ')';
+  };
+  if (exchange == Exchange::dhcp) return shown(from) + " DHCP";
+  if (exchange == Exchange::dhcpv6) return shown(from) + " DHCPv6";
+  if (exchange == Exchange::router_solicitation) return shown(from) + " router solicitation";
+  std::string line = shown(from) + ' ' + std::string(arrow) + ' ' + shown(to) + ' ' + service.text();
+  if (via) line += " via " + via->ip.text();
+  if (via && via->port != service.port) line += " port " + std::to_string(via->port);
+  if (!name.empty()) line += (exchange == Exchange::dns_a ? " A " : " AAAA ") + name;
+  if (size != 0) line += " size " + std::to_string(size);
+  const char* separator = " with ";
+  for (const auto& [field, value] : header.unusual(service.protocol))
+    line += std::exchange(separator, ", ") + field + ' ' + std::to_string(value);
+  return line;
+}
+
+std::string Hop::title_with_place() const {
+  return title() + place_suffix(place);
+}
+
+}  // namespace kiln::checks

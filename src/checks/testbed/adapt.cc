@@ -1,0 +1,213 @@
+#include "checks/testbed/adapt.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "checks/paths/gateways.h"
+#include "checks/paths/network.h"
+#include "model/id.h"
+#include "network/ports.h"
+#include "ovsdb/operation.h"
+#include "ovsdb/value.h"
+
+namespace kiln::checks {
+namespace {
+
+constexpr std::int64_t kHighestPriority = 32767;
+
+class Adaptation {
+ public:
+  Adaptation(const ovsdb::Tables& tables, const Chassis& chassis)
+      : tables_(tables), model_(rows::Overlay(tables)), chassis_(chassis) {}
+
+  ovsdb::Transaction make() && {
+    for (const RowKind* kind : {&catalog::ha_chassis_group(), &catalog::logical_router_port()})
+      for (const network::Row& holder : model_.all(*kind)) move_best_members(holder);
+    for (const auto& [uuid, row] : table_in(tables_, "Logical_Router_Port"))
+      adapt_map("Logical_Router_Port", uuid, row, "options");
+    for (const auto& [uuid, row] : table_in(tables_, "Logical_Router")) {
+      adapt_map("Logical_Router", uuid, row, "options");
+      if (option_in(row, "dynamic-routing") == "true") add_default_routes(uuid, row);
+    }
+    for (const auto& [uuid, row] : table_in(tables_, "Logical_Switch"))
+      adapt_map("Logical_Switch", uuid, row, "other_config");
+    for (const network::Row& port : model_.all(catalog::logical_switch_port())) adapt_port(port);
+    for (const auto& [uuid, row] : table_in(tables_, "Load_Balancer"))
+      adapt_map("Load_Balancer", uuid, row, "options");
+    for (const auto& [uuid, row] : table_in(tables_, "QoS"))
+      update("QoS", uuid, {{"bandwidth", ovsdb::Value::string_map({})}});
+    for (const auto& [uuid, row] : table_in(tables_, "Copp"))
+      update("Copp", uuid, {{"meters", ovsdb::Value::string_map({})}});
+    for (const auto& [uuid, row] : table_in(tables_, "BFD"))
+      changes_.emplace_back(ovsdb::Delete{"BFD", ovsdb::by_uuid(uuid)});
+    add_control_port();
+    return std::move(changes_);
+  }
+
+ private:
+  void update(const char* table, const Uuid& uuid, ovsdb::Row columns) {
+    changes_.emplace_back(ovsdb::Update{table, ovsdb::by_uuid(uuid), std::move(columns)});
+  }
+
+  /// The sandbox's chassis replaces the best member that stays up, and the stopped chassis the best member
+  /// that fails. The other members name chassis that do not exist, so OVN ignores them.
+  void move_best_members(const network::Row& holder) {
+    const Candidates best = candidates_of(members_of(model_, holder), chassis_);
+    std::int64_t surviving = best.surviving && best.stopped ? best.surviving->priority : kHighestPriority;
+    if (best.stopped) {
+      std::int64_t stopped = best.stopped->priority;
+      // OVN breaks a tie by name, and the names change.
+      if (best.surviving && stopped == surviving) {
+        stopped = best.starts_on_stopped() ? 1 : 0;
+        surviving = 1 - stopped;
+      }
+      update(best.stopped->row->kind->table, best.stopped->row->uuid,
+             {{"chassis_name", kStoppedChassis}, {"priority", stopped}});
+    }
+    if (best.surviving)
+      update(best.surviving->row->kind->table, best.surviving->row->uuid,
+             {{"chassis_name", kSandboxChassis}, {"priority", surviving}});
+  }
+
+  void adapt_map(const char* table, const Uuid& uuid, const ovsdb::Row& row, const char* name) {
+    const std::map<std::string, std::string> before = ovsdb::column(row, name).as_string_map();
+    std::map<std::string, std::string> after = before;
+    std::erase_if(after, [](const auto& pair) {
+      return pair.first.starts_with("dynamic-routing") || pair.first.starts_with("vif-plug") ||
+             pair.first == "iface-id-ver" || pair.first == "activation-strategy" ||
+             pair.first == "affinity_timeout" || pair.first == "ct-zone-limit";
+    });
+    for (const char* const key : {"chassis", "requested-chassis"})
+      if (const auto found = after.find(key); found != after.end() && chassis_.any_is_up(found->second))
+        found->second = kSandboxChassis;
+    if (const auto found = before.find("chassis"); found != before.end() && chassis_.fails(found->second))
+      after["chassis"] = kStoppedChassis;
+    if (after != before) update(table, uuid, {{name, ovsdb::Value::string_map(after)}});
+  }
+
+  void adapt_port(const network::Row& port) {
+    const char* const table = "Logical_Switch_Port";
+    const std::string& type = port.text("type");
+    if (is_host_port(port) || !has_simulated_host(port))
+      adapt_map(table, port.uuid, *port.columns, "options");
+    else
+      update(table, port.uuid, {{"options", ovsdb::Value::string_map({})}});
+    if (has_simulated_host(port) && type != "localport" && (!type.empty() || port.is_set("parent-name")))
+      update(table, port.uuid,
+             {{"type", ""}, {"parent_name", {}}, {"tag", {}}, {"tag_request", {}}, {"ha_chassis_group", {}}});
+    if (virtual_parents(model_, port).empty()) return;
+    changes_.emplace_back(
+        ovsdb::Mutate{"Logical_Switch", ovsdb::by_uuid(port.parent->uuid), {{"ports", "delete", port.uuid}}});
+    changes_.emplace_back(ovsdb::Insert{"Logical_Switch", {{"ports", port.uuid}}, {}, ""});
+  }
+
+  /// The routes lead to a peer on the first port that a routing daemon uses.
+  void add_default_routes(const Uuid& router, const ovsdb::Row& row) {
+    std::set<std::string> links;
+    for (const Uuid& uuid : ovsdb::column(row, "ports").as_uuids())
+      if (const ovsdb::Row& port = table_in(tables_, "Logical_Router_Port").at(uuid);
+          !option_in(port, "routing-protocol-redirect").empty())
+        links.insert(text_in(port, "name"));
+    if (links.empty()) return;
+    std::set<std::string> prefixes{"0.0.0.0/0", "::/0"};
+    for (const Uuid& uuid : ovsdb::column(row, "static_routes").as_uuids())
+      if (const ovsdb::Row& route = table_in(tables_, "Logical_Router_Static_Route").at(uuid);
+          text_in(route, "policy") != "src-ip")
+        prefixes.erase(text_in(route, "ip_prefix"));
+    for (const std::string& prefix : prefixes) {
+      const std::string name = "route" + std::to_string(changes_.size());
+      const ovsdb::Row route{{"ip_prefix", prefix}, {"nexthop", "fe80::1"}, {"output_port", *links.begin()}};
+      changes_.emplace_back(ovsdb::Insert{"Logical_Router_Static_Route", route, {}, name});
+      changes_.emplace_back(ovsdb::Mutate{
+          "Logical_Router", ovsdb::by_uuid(router), {{"static_routes", "insert", ovsdb::NamedUuid{name}}}});
+    }
+  }
+
+  void add_control_port() {
+    const ovsdb::Row port{{"name", kControlInterface}, {"addresses", mac_text(kControlMac)}};
+    const ovsdb::Row acl{
+        {"direction", "from-lport"}, {"priority", 1}, {"match", "ip4"}, {"action", "reject"}};
+    const ovsdb::Row holder{
+        {"name", kControlInterface}, {"ports", ovsdb::NamedUuid{"port"}}, {"acls", ovsdb::NamedUuid{"acl"}}};
+    changes_.emplace_back(ovsdb::Insert{"Logical_Switch_Port", port, {}, "port"});
+    changes_.emplace_back(ovsdb::Insert{"ACL", acl, {}, "acl"});
+    changes_.emplace_back(ovsdb::Insert{"Logical_Switch", holder, {}, ""});
+  }
+
+  const ovsdb::Tables& tables_;
+  network::Model model_;
+  const Chassis& chassis_;
+  ovsdb::Transaction changes_;
+};
+
+}  // namespace
+
+namespace {
+
+/// A chassis may also be named by a fully qualified host name that begins with the name of its node.
+std::string node_called(const auto& nodes, const std::string& name) {
+  return nodes.contains(name) ? name : name.substr(0, name.find('.'));
+}
+
+}  // namespace
+
+Chassis::Chassis(const Desired& desired, std::set<std::string> down)
+    : down_(std::move(down)), knows_all_(desired.mode() == Mode::hosts) {
+  for (const auto& [name, node] : desired.nodes)
+    nodes_[name] = node.stays() && !node.drained() && (node.auto_services || node.has("chassis"));
+  for (const auto& [name, node] : desired.dead) nodes_[name] = false;
+}
+
+bool Chassis::is_up(const std::string& name) const {
+  const std::string node = node_called(nodes_, name);
+  return !is_stopped(name) && !is_stopped(node) &&
+         (!knows_all_ || (nodes_.contains(node) && nodes_.at(node)));
+}
+
+bool Chassis::fails(const std::string& name) const {
+  const std::string node = node_called(nodes_, name);
+  return (is_stopped(name) || is_stopped(node)) && (!knows_all_ || !nodes_.contains(node) || nodes_.at(node));
+}
+
+bool Chassis::several_may_be_up() const {
+  return !knows_all_ ||
+         std::ranges::count_if(nodes_, [&](const auto& node) { return is_up(node.first); }) > 1;
+}
+
+bool Chassis::is_unknown(const std::string& name) const {
+  return knows_all_ && !is_stopped(name) && !nodes_.contains(node_called(nodes_, name));
+}
+
+bool Chassis::any_is_up(const std::string& names) const {
+  return std::ranges::any_of(split(names, ','), [&](const std::string& name) { return is_up(name); });
+}
+
+std::set<std::string> chassis_named_in(const ovsdb::Tables& tables) {
+  std::set<std::string> names;
+  for (const auto& [name, table] : tables)
+    for (const auto& [uuid, row] : table)
+      for (const std::string& list :
+           {text_in(row, "chassis_name"), option_in(row, "chassis"), option_in(row, "requested-chassis")})
+        for (const std::string& one : split(list, ',')) names.insert(one);
+  return names;
+}
+
+ovsdb::Transaction adapt_to_sandbox(const ovsdb::Tables& tables, const Chassis& chassis) {
+  return Adaptation(tables, chassis).make();
+}
+
+std::string unknown_gateway_chassis(const network::Model& model, const Chassis& chassis) {
+  for (const network::Row& router : model.all(catalog::logical_router()))
+    for (const network::Gateway& gateway : gateways_of(model, router))
+      for (const std::string& name : gateway.chassis())
+        if (chassis.is_unknown(name) && !chassis.any_is_up(join(gateway.chassis(), ","))) return name;
+  return "";
+}
+
+}  // namespace kiln::checks

@@ -1,0 +1,511 @@
+#include "checks/testbed/testbed.h"
+
+#include <fmt/format.h>
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <chrono>
+#include <csignal>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "base/error.h"
+#include "base/number.h"
+#include "base/seams.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "checks/packets/flow_edits.h"
+#include "checks/packets/frame.h"
+#include "checks/paths/first_hop.h"
+#include "checks/paths/gateways.h"
+#include "checks/testbed/outage.h"
+#include "model/id.h"
+#include "network/rules.h"
+#include "ovsdb/deadline.h"
+#include "ovsdb/operation.h"
+#include "transport/process.h"
+
+namespace kiln::checks {
+namespace {
+
+constexpr Duration kDaemonTimeout = std::chrono::minutes(15);
+constexpr const char* kLoopInterface = "kiln test loop";
+constexpr int kLargestMtu = 9216;
+constexpr const char* kIntegrationBridge = "br-int";
+
+/// Each plugged port takes one descriptor in kiln and one in ovs-vswitchd, which inherits the limit.
+void allow_many_sockets() {
+  constexpr rlim_t kWanted = 16384;
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= kWanted) return;
+  limit.rlim_cur = std::min(limit.rlim_max, kWanted);
+  ::setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+Result<std::vector<ovsdb::Row>> select_rows(ovsdb::Client& client, const char* database,
+                                            ovsdb::Select select) {
+  KILN_TRY_ASSIGN(auto results, client.transact(database, {std::move(select)}, kDaemonTimeout));
+  return std::move(results.front().rows);
+}
+
+/// If Open vSwitch refuses one flow, ovn-controller sends all of them again, for ever.
+Result<> check_flows_are_accepted(const sandbox::Sandbox& box) {
+  KILN_TRY_ASSIGN(const std::string log, SystemFileIo().read(box.log("ovn-controller")));
+  std::vector<std::string> errors = split(log, '\n');
+  std::erase_if(errors, [](const std::string& line) { return !line.contains("OpenFlow error: "); });
+  if (errors.size() < 3) return {};
+  return fail(ErrorCode::failed, "Open vSwitch refuses a flow of this network (" +
+                                     errors.back().substr(errors.back().rfind(' ') + 1) +
+                                     "), so ovn-controller cannot install its flows, here or on a host; one "
+                                     "known cause is an ACL that matches `ct.inv`");
+}
+
+Result<ovsdb::Tables> read_everything(ovsdb::Client& northbound) {
+  KILN_TRY_ASSIGN(const ovsdb::Schema schema, northbound.get_schema("OVN_Northbound", kDaemonTimeout));
+  ovsdb::TableColumns all;
+  for (const auto& [name, columns] : schema.tables) all[name] = {};
+  KILN_TRY_ASSIGN(ovsdb::Snapshot snapshot, northbound.read("OVN_Northbound", all, kDaemonTimeout));
+  return std::move(snapshot.tables);
+}
+
+/// The routes, policies and NAT rules that need a port or a gateway which the sandbox does not have.
+void add_rows_of_incomplete_routers(const network::Model& model, std::vector<health::RejectedRow>& rows) {
+  network::Report report(model);
+  for (const auto rule : {network::check_gateways, network::check_routes, network::check_routing,
+                          network::check_port_references})
+    rule(report);
+  for (const network::Finding& finding : report.findings) {
+    const network::Row& row = *finding.row;
+    if (finding.problem.empty() || row.spec() == nullptr ||
+        (finding.prerequisite == nullptr && row.kind != &catalog::static_route()))
+      continue;
+    const bool is_nat = row.kind == &catalog::nat();
+    rows.push_back({{row.kind->name, row.label()},
+                    is_nat ? row.place() : finding.span,
+                    is_nat ? "router " + row.parent->label() +
+                                 " has no gateway in the sandbox, so its NAT rules translate nothing"
+                           : finding.problem,
+                    is_nat ? "configure the gateway; if it is unmanaged, run the checks with `kiln verify`"
+                           : finding.fix});
+  }
+}
+
+}  // namespace
+
+Testbed::Testbed(const Content& content, TestbedOptions options, ovsdb::Tables expected)
+    : content_(content),
+      options_(std::move(options)),
+      chassis_(content.desired, options_.down),
+      expected_(std::make_shared<const Network>(std::move(expected), content.desired)),
+      network_(expected_) {}
+
+Result<std::unique_ptr<Testbed>> Testbed::prepare(const Content& content, const TestbedOptions& options) {
+  KILN_TRY_ASSIGN(ovsdb::Tables tables,
+                  expected_rows(content.live, content.apply ? &content.desired : nullptr));
+  return std::unique_ptr<Testbed>(new Testbed(content, options, std::move(tables)));
+}
+
+Result<> Testbed::start() {
+  if (running_) return {};
+  allow_many_sockets();
+  options_.progress("starting OVN " + version());
+  KILN_TRY_ASSIGN(sandbox::TemporarySandbox started,
+                  sandbox::start_temporary(options_.ovn, options_.environment));
+  running_.emplace(std::move(started));
+  Result<> loaded = connect();
+  if (loaded) loaded = load();
+  KILN_TRY(check());  // a dead daemon explains any other error
+  return loaded;
+}
+
+Result<> Testbed::connect() {
+  KILN_TRY_ASSIGN(northbound_, ovsdb::Client::connect(box().socket(Database::northbound), kDaemonTimeout));
+  KILN_TRY_ASSIGN(southbound_, ovsdb::Client::connect(box().socket(Database::southbound), kDaemonTimeout));
+  KILN_TRY_ASSIGN(local_, ovsdb::Client::connect(box().socket(Database::open_vswitch), kDaemonTimeout));
+  KILN_TRY_ASSIGN(sandbox::Control northd, sandbox::Control::connect(box(), "ovn-northd"));
+  KILN_TRY_ASSIGN(sandbox::Control controller, sandbox::Control::connect(box(), "ovn-controller"));
+  KILN_TRY_ASSIGN(vswitchd_, sandbox::Control::connect(box(), "ovs-vswitchd"));
+  wire_.emplace(*vswitchd_);
+  // Otherwise only the first of several bad rows is logged.
+  KILN_TRY(northd.call("vlog/disable-rate-limit"));
+  KILN_TRY(controller.call("vlog/disable-rate-limit"));
+  // ovn-controller then receives all flows at once, and not switch by switch.
+  const ovsdb::Mutation monitor_all{"external_ids", "insert",
+                                    ovsdb::Value::string_map({{"ovn-monitor-all", "true"}})};
+  KILN_TRY(
+      local_->transact("Open_vSwitch", {ovsdb::Mutate{"Open_vSwitch", {}, {monitor_all}}}, kDaemonTimeout));
+  // ovn-northd would recompute its flows after every transaction.
+  return signal_northd(SIGSTOP);
+}
+
+/// The command `pause` is not used, because a paused ovn-northd can keep a processor busy.
+Result<> Testbed::signal_northd(int signal) const {
+  KILN_TRY(check());  // so the process id is still that of ovn-northd
+  KILN_TRY_ASSIGN(const std::string text, SystemFileIo().read(box().directory + "/ovn-northd.pid"));
+  const pid_t pid = number_in<pid_t>(trim(text)).value_or(0);
+  return pid > 1 && ::kill(pid, signal) == 0
+             ? Result<>()
+             : fail(ErrorCode::failed, "cannot signal the sandbox's ovn-northd");
+}
+
+Result<> Testbed::load() {
+  options_.progress("loading the logical networks");
+  if (content_.live) KILN_TRY(copy_rows(*content_.live, *northbound_, version()));
+  if (content_.apply) {
+    KILN_TRY_ASSIGN(not_applied_, apply_rows(content_.desired, box()));
+  }
+  KILN_TRY_ASSIGN(ovsdb::Tables tables, read_everything(*northbound_));
+  std::optional<Outage> outage;
+  if (std::vector<AffectedGateway> gateways =
+          affected_gateways(network::Model(rows::Overlay(tables)), chassis_);
+      !gateways.empty()) {
+    options_.progress("starting the chassis that will fail");
+    outage.emplace(box(), *southbound_, *local_, std::move(gateways));
+    KILN_TRY(outage->start_chassis(options_.ovn, chassis_));
+  }
+  KILN_TRY(compile(tables));
+  if (!have_same_rows(tables, expected_->tables()))
+    network_ = std::make_shared<const Network>(std::move(tables), content_.desired);
+  if (!outage) return {};
+  options_.progress("waiting for the failover");
+  KILN_TRY_ASSIGN(failover_, outage->run(network(), [this] { return settle(); }));
+  return {};
+}
+
+/// Runs ovn-northd once, and adds the addresses that it allocated to `tables`. It stays paused afterwards, so
+/// the backends of health checks count as online.
+Result<> Testbed::compile(ovsdb::Tables& tables) {
+  options_.progress("waiting for ovn-northd");
+  ovsdb::Transaction changes = adapt_to_sandbox(tables, chassis_);
+  changes.emplace_back(ovsdb::Update{"NB_Global", {}, {{"nb_cfg", sequence_}}});
+  KILN_TRY(northbound_->transact("OVN_Northbound", changes, kDaemonTimeout));
+  KILN_TRY(signal_northd(SIGCONT));
+  KILN_TRY(wait_for_northd());
+  KILN_TRY_ASSIGN(const auto allocated, select_rows(*northbound_, "OVN_Northbound",
+                                                    {"Logical_Switch_Port",
+                                                     {{"dynamic_addresses", "!=", {}}},
+                                                     {"_uuid", "dynamic_addresses"}}));
+  for (const ovsdb::Row& row : allocated)
+    tables["Logical_Switch_Port"][*ovsdb::column(row, "_uuid").as_uuid()]["dynamic_addresses"] =
+        ovsdb::column(row, "dynamic_addresses");
+  // Allocated addresses and VLAN tags reach the flows in a later pass.
+  const bool has_vlans = std::ranges::any_of(table_in(tables, "Logical_Switch_Port"), [](const auto& port) {
+    return !ovsdb::column(port.second, "tag_request").empty();
+  });
+  if (!allocated.empty() || has_vlans) {
+    KILN_TRY(northbound_->transact(
+        "OVN_Northbound", {ovsdb::Update{"NB_Global", {}, {{"nb_cfg", ++sequence_}}}}, kDaemonTimeout));
+    KILN_TRY(wait_for_northd());
+  }
+  return signal_northd(SIGSTOP);
+}
+
+std::string Testbed::why_unbound(const Port& port) const {
+  if (chassis_.is_stopped(port.node)) return port.label + " is on " + port.node + ", which is down";
+  const network::Model& model = network().model();
+  const network::Row& row = *model.find(catalog::logical_switch_port(), port.uuid);
+  if (row.text("type") == "virtual" && port.parents.empty())
+    return port.label + " is a virtual port, and none of its `virtual-parents` is a port of its switch";
+  if (row.is_set("parent-name")) {
+    const network::Row* const parent = model.named(catalog::logical_switch_port(), row.text("parent-name"));
+    const auto host = std::ranges::find_if(network().ports(), [&](const auto& each) {
+      return parent != nullptr && each.second.uuid == parent->uuid;
+    });
+    if (host == network().ports().end()) return "the parent of " + port.label + " does not exist";
+    return parent->is_set("parent-name") ? "" : why_unbound(host->second);
+  }
+  const std::string wanted =
+      option_in(network().table("Logical_Switch_Port").at(port.uuid), "requested-chassis");
+  if (wanted.empty() || port.is_remote || chassis_.any_is_up(wanted)) return "";
+  return port.label + " can be bound only by chassis " + wanted + ", which is down or is not a node";
+}
+
+std::string Testbed::management_socket(const std::string& bridge) const {
+  return box().directory + '/' + bridge + ".mgmt";
+}
+
+Wire::Device Testbed::add_interface(const std::string& bridge, const std::string& iface_id,
+                                    ovsdb::Transaction& changes) {
+  const std::string name = fmt::format("p{}", ++interfaces_);
+  Wire::Device device{name, management_socket(bridge), box().directory + '/' + name + ".pcap"};
+  ovsdb::Row interface{{"name", name},
+                       {"type", "dummy"},
+                       {"mtu_request", kLargestMtu},
+                       {"options", ovsdb::Value::string_map({{"tx_pcap", device.capture}})}};
+  if (!iface_id.empty()) interface["external_ids"] = ovsdb::Value::string_map({{"iface-id", iface_id}});
+  changes.emplace_back(ovsdb::Insert{"Interface", std::move(interface), {}, name + "i"});
+  changes.emplace_back(
+      ovsdb::Insert{"Port", {{"name", name}, {"interfaces", ovsdb::NamedUuid{name + "i"}}}, {}, name});
+  changes.emplace_back(
+      ovsdb::Mutate{"Bridge", {{"name", "==", bridge}}, {{"ports", "insert", ovsdb::NamedUuid{name}}}});
+  return device;
+}
+
+/// Adds the control port, and a bridge with one outside host for each physical network.
+void Testbed::add_chassis_ports(ovsdb::Transaction& changes, Devices& devices) {
+  devices[kControlInterface] = add_interface(kIntegrationBridge, kControlInterface, changes);
+  loop_name_ = (devices[kLoopInterface] = add_interface(kIntegrationBridge, "", changes)).name;
+  std::set<std::string> physnets;
+  for (const auto& [uuid, each] : network().switches())
+    for (const Localnet& localnet : each.localnets)
+      if (!localnet.physnet.empty() && localnet.physnet.find_first_of(",:") == std::string::npos)
+        physnets.insert(localnet.physnet);
+  std::vector<std::string> mappings;
+  for (const std::string& physnet : physnets) {
+    const std::string bridge = fmt::format("physnet{}", mappings.size() + 1);
+    changes.emplace_back(ovsdb::Insert{"Bridge", {{"name", bridge}, {"datapath_type", "dummy"}}, {}, bridge});
+    changes.emplace_back(
+        ovsdb::Mutate{"Open_vSwitch", {}, {{"bridges", "insert", ovsdb::NamedUuid{bridge}}}});
+    devices[outside_interface(physnet)] = add_interface(bridge, "", changes);
+    mappings.push_back(physnet + ':' + bridge);
+  }
+  const ovsdb::Value settings = ovsdb::Value::string_map({{"ovn-bridge-mappings", join(mappings, ",")}});
+  if (!mappings.empty())
+    changes.emplace_back(ovsdb::Mutate{"Open_vSwitch", {}, {{"external_ids", "insert", settings}}});
+}
+
+Result<> Testbed::plug(const std::set<std::string>& labels) {
+  const bool is_first = interfaces_ == 0;
+  ovsdb::Transaction changes;
+  Devices devices;
+  if (is_first) add_chassis_ports(changes, devices);
+  std::set<Uuid> covered;
+  const auto attach = [&](const Port& port) {
+    if (!port.parents.empty() || wire_->has(port.label) || devices.contains(port.label) ||
+        !why_unbound(port).empty())
+      return;
+    devices[port.label] = add_interface(kIntegrationBridge, port.name, changes);
+    covered.insert(port.on);
+    for (const RouterLink& link : network().switches().at(port.on).routers)
+      if (option_in(network().table("Logical_Router").at(link.router), "chassis").empty())
+        covered.insert(link.router);
+    if (text_in(network().table("Logical_Switch_Port").at(port.uuid), "type") != "localport")
+      to_bind_.insert(port.name);
+  };
+  for (const std::string& label : labels) attach(network().ports().at(label));
+  // ovn-controller parses only the flows of switches that its ports reach through distributed routers.
+  const auto is_covered = [&](const Uuid& uuid) {
+    return covered.contains(uuid) ||
+           std::ranges::any_of(network().switches().at(uuid).routers,
+                               [&](const RouterLink& link) { return covered.contains(link.router); });
+  };
+  for (const auto& [label, port] : network().ports())
+    if (is_first && !is_covered(port.on)) attach(port);
+  if (changes.empty()) return {};
+
+  options_.progress("waiting for ovn-controller");
+  changes.emplace_back(ovsdb::Mutate{"Open_vSwitch", {}, {{"next_cfg", "+=", 1}}});
+  KILN_TRY(local_->transact("Open_vSwitch", changes, kDaemonTimeout));
+  KILN_TRY(wait_for_vswitchd());
+
+  KILN_TRY(settle());
+  KILN_TRY(edit_groups());
+  KILN_TRY(connect_wire(std::move(devices)));
+  KILN_TRY(forget_flows());
+  return wire_->drain([](const std::string&, const Frame&) {});
+}
+
+Result<> Testbed::connect_wire(Devices devices) {
+  KILN_TRY_ASSIGN(const auto rows,
+                  select_rows(*local_, "Open_vSwitch", {"Interface", {}, {"name", "ofport"}}));
+  std::map<std::string, std::int64_t> ofports;
+  for (const ovsdb::Row& row : rows)
+    ofports[text_in(row, "name")] = ovsdb::column(row, "ofport").as_integer().value_or(0);
+  for (auto& [interface, device] : devices) {
+    if (ofports[device.name] <= 0)
+      return fail(ErrorCode::failed, "the sandbox's switch did not add an interface for " + interface);
+    device.ofport = static_cast<std::uint32_t>(ofports[device.name]);
+    KILN_TRY(wire_->connect(interface, device));
+  }
+  wire_->reflect(kLoopInterface);
+  return {};
+}
+
+Result<std::string> Testbed::ofctl(const std::string& command, const std::string& argument,
+                                   const std::string& input) const {
+  std::vector<std::string> words{options_.ovn.programs.at("ovs-ofctl"), "--protocols=OpenFlow15", command,
+                                 "unix:" + management_socket(kIntegrationBridge)};
+  if (!argument.empty()) words.push_back(argument);
+  KILN_TRY_ASSIGN(transport::Ended ended, transport::run_process(words, input, kDaemonTimeout));
+  if (ended.exit_code != 0) return fail(ErrorCode::failed, std::string(trim(ended.errors)));
+  return std::move(ended.output);
+}
+
+/// The groups choose by a hash that the attempts control.
+Result<> Testbed::edit_groups() const {
+  KILN_TRY_ASSIGN(const std::string dumped, ofctl("dump-groups", ""));
+  if (const std::string groups = groups_with_own_hash(dumped); !groups.empty())
+    KILN_TRY(ofctl("mod-group", "-", groups));
+  return {};
+}
+
+Result<> Testbed::shorten_traces() const {
+  KILN_TRY(ofctl("add-flows", "-", flows_that_end_traces()));
+  return {};
+}
+
+Result<> Testbed::split_paths(bool split) {
+  if (std::exchange(is_split_, split) == split) return {};
+  if (split) {
+    KILN_TRY_ASSIGN(const std::string dumped, ofctl("dump-flows", "table=65"));
+    KILN_TRY(ofctl("add-flows", "-", looped_patch_flows(dumped, loop_name_)));
+  } else {
+    KILN_TRY(ofctl("del-flows", fmt::format("cookie={}/-1", kLoopCookie)));
+  }
+  return forget_flows();
+}
+
+Result<> Testbed::skip_dns_lookups(bool skip) {
+  if (std::exchange(skips_lookups_, skip) == skip) return {};
+  if (skip) {
+    KILN_TRY_ASSIGN(const std::string queries, ofctl("dump-flows", "udp,tp_dst=53"));
+    KILN_TRY_ASSIGN(const std::string answers, ofctl("dump-flows", "udp,tp_src=53"));
+    KILN_TRY(ofctl("add-flows", "-", flows_without_lookup(queries + answers)));
+  } else {
+    KILN_TRY(ofctl("del-flows", fmt::format("cookie={}/-1", kLookupCookie)));
+  }
+  return forget_flows();
+}
+
+Result<> Testbed::use_exact_flows(bool exact) {
+  if (wire_->uses_datapath() == exact) return {};
+  wire_->use_datapath(exact);
+  KILN_TRY(vswitchd_->call(exact ? "upcall/disable-megaflows" : "upcall/enable-megaflows"));
+  return {};
+}
+
+Result<> Testbed::forget_neighbours(const std::set<Ip>& addresses) {
+  KILN_TRY(settle());  // so that no binding is still on its way into the database
+  ovsdb::Transaction deletions;
+  for (const Ip& ip : addresses)
+    deletions.emplace_back(ovsdb::Delete{"MAC_Binding", {{"ip", "==", ip.text()}}});
+  KILN_TRY(southbound_->transact("OVN_Southbound", deletions, kDaemonTimeout));
+  KILN_TRY(settle());
+  return forget_flows();
+}
+
+Result<bool> Testbed::has_new_neighbours() {
+  KILN_TRY_ASSIGN(const auto rows,
+                  select_rows(*southbound_, "OVN_Southbound", {"MAC_Binding", {}, {"logical_port", "ip"}}));
+  const std::size_t before = seen_neighbours_.size();
+  for (const ovsdb::Row& row : rows)
+    seen_neighbours_.emplace(text_in(row, "logical_port"), text_in(row, "ip"));
+  return seen_neighbours_.size() > before;
+}
+
+bool Testbed::lacks_gateway(const Uuid& router) const {
+  const auto is_lost = [&](const GatewayChange& change) {
+    return change.router_uuid == router && change.to.empty();
+  };
+  const auto is_down = [&](const network::Gateway& gateway) {
+    return !chassis_.any_is_up(join(gateway.chassis(), ","));
+  };
+  const network::Row* const row = network().model().find(catalog::logical_router(), router);
+  return row != nullptr && (std::ranges::any_of(failover_.gateways, is_lost) ||
+                            std::ranges::any_of(gateways_of(network().model(), *row), is_down));
+}
+
+Result<> Testbed::wait_for_northd() {
+  return wait_until("ovn-northd", [&]() -> Result<bool> {
+    KILN_TRY_ASSIGN(const auto rows, select_rows(*northbound_, "OVN_Northbound",
+                                                 {"NB_Global", {{"sb_cfg", "==", sequence_}}, {"_uuid"}}));
+    return !rows.empty();
+  });
+}
+
+Result<> Testbed::wait_for_vswitchd() {
+  return wait_until("ovs-vswitchd", [&]() -> Result<bool> {
+    KILN_TRY_ASSIGN(const auto root,
+                    select_rows(*local_, "Open_vSwitch", {"Open_vSwitch", {}, {"cur_cfg", "next_cfg"}}));
+    KILN_TRY_ASSIGN(const auto pending,
+                    select_rows(*local_, "Open_vSwitch", {"Interface", {{"ofport", "==", {}}}, {"_uuid"}}));
+    return pending.empty() && ovsdb::column(root.at(0), "cur_cfg") == ovsdb::column(root.at(0), "next_cfg");
+  });
+}
+
+/// Binding a gateway or a localnet port takes ovn-controller several passes through the databases. The
+/// chassis is ready when two further complete passes have bound nothing and added no interface.
+Result<> Testbed::settle() {
+  std::pair<std::set<std::string>, std::size_t> last;
+  for (int unchanged = 0; unchanged < 2;) {
+    KILN_TRY(southbound_->transact(
+        "OVN_Southbound", {ovsdb::Update{"SB_Global", {}, {{"nb_cfg", ++sequence_}}}}, kDaemonTimeout));
+    KILN_TRY(wait_until("ovn-controller", [&]() -> Result<bool> {
+      KILN_TRY_ASSIGN(const auto rows,
+                      select_rows(*southbound_, "OVN_Southbound",
+                                  {"Chassis_Private",
+                                   {{"name", "==", kSandboxChassis}, {"nb_cfg", "==", sequence_}},
+                                   {"_uuid"}}));
+      return !rows.empty();
+    }));
+    KILN_TRY(wait_for_vswitchd());
+    KILN_TRY_ASSIGN(const auto bound,
+                    select_rows(*southbound_, "OVN_Southbound",
+                                {"Port_Binding", {{"chassis", "!=", {}}}, {"logical_port"}}));
+    KILN_TRY_ASSIGN(const auto interfaces,
+                    select_rows(*local_, "Open_vSwitch", {"Interface", {}, {"_uuid"}}));
+    std::pair<std::set<std::string>, std::size_t> now{{}, interfaces.size()};
+    for (const ovsdb::Row& row : bound) now.first.insert(text_in(row, "logical_port"));
+    unchanged = now == last ? unchanged + 1 : 0;
+    last = std::move(now);
+  }
+  for (const std::string& name : to_bind_)
+    if (!last.first.contains(name))
+      return fail(ErrorCode::failed, "the sandbox's ovn-controller did not bind the port " + name);
+  return {};
+}
+
+Result<> Testbed::wait_until(const std::string& daemon, const std::function<Result<bool>()>& is_ready) const {
+  constexpr int kPollsPerLogCheck = 50;
+  const ovsdb::Deadline deadline(kDaemonTimeout);
+  int polls = 0;
+  for (Duration pause{1};; pause = std::min(pause + Duration{1}, Duration{50})) {
+    const Result<bool> ready = is_ready();
+    if (ready && *ready) return {};
+    KILN_TRY(check());
+    if (!ready) return std::unexpected(ready.error());
+    if (++polls % kPollsPerLogCheck == 0) KILN_TRY(check_flows_are_accepted(box()));
+    if (deadline.left() == Duration{0})
+      return fail(ErrorCode::timed_out, "timed out waiting for the sandbox's " + daemon);
+    std::this_thread::sleep_for(pause);
+  }
+}
+
+Result<std::vector<health::RejectedRow>> Testbed::rejected_rows() const {
+  std::vector<std::string> lines;
+  for (const char* const daemon : {"ovn-northd", "ovn-controller"}) {
+    KILN_TRY_ASSIGN(const std::string log, SystemFileIo().read(box().log(daemon)));
+    for (std::string& line : split(log, '\n')) lines.push_back(std::move(line));
+  }
+  std::vector<health::RejectedRow> rows = not_applied_;
+  for (health::RejectedRow& row : health::rejected_rows(network().desired(), lines))
+    if (std::ranges::find(rows, row.place, &health::RejectedRow::place) == rows.end())
+      rows.push_back(std::move(row));
+  add_rows_of_incomplete_routers(network().model(), rows);
+  return rows;
+}
+
+Result<bool> Testbed::hit_recirculation_limit() {
+  KILN_TRY_ASSIGN(const std::string count,
+                  vswitchd_->call("coverage/read-counter", {"datapath_drop_recirc_error"}));
+  return std::exchange(recirculation_drops_, count) != count;
+}
+
+Result<> Testbed::forget_flows() {
+  KILN_TRY(vswitchd_->call("revalidator/purge"));
+  return forget_connections();
+}
+
+Result<> Testbed::forget_connections() {
+  KILN_TRY(vswitchd_->call("dpctl/flush-conntrack"));
+  return {};
+}
+
+}  // namespace kiln::checks
