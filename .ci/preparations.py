@@ -60,8 +60,12 @@ class Preparations:
 
     def lab(self, preset: str, text: str) -> list[Job]:
         """`text` is the lab file and its helpers."""
-        tools = self.packages("lab/packages.txt", *(["lab/packages-linux.txt"] if "--kernel=built" in text else []))
         forget = ["env", f"KILN={self.kiln(preset)}", PARTS, "forget_old_snapshots"]
-        return [self.step("delete old snapshots", forget, self.built(preset, "kiln") + tools),
-                *(self.step(f"lab base {options}".strip(), ["lab/lab", "base", *options.split()], tools, lock="lab base")
-                  for options in ["", *base_options(text)])]
+        return [self.step("delete old snapshots", forget, self.built(preset, "kiln") + self.packages("lab/packages.txt")),
+                *map(self.base_image, ["", *base_options(text)])]
+
+    def base_image(self, options: str) -> Job:
+        name, command = f"lab base {options}".strip(), ["lab/lab", "base", *options.split()]
+        if options == "--kernel=built":  # it compiles Linux on all cores
+            return self.step(name, command, [self.base_image("--kernel"), *self.packages("lab/packages-linux.txt")], Load.BUILD)
+        return self.step(name, command, self.packages("lab/packages.txt"), lock="lab base")

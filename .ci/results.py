@@ -93,7 +93,7 @@ def list_by_reason(heading: str, records: list[Record]) -> None:
     for reason, sources in groups.items():
         print(f"\n== {heading}: {reason}")
         if len(sources) > 200:
-            print(f"  {len(sources)} tests")
+            print(f"  {len(sources)} jobs")
             continue
         for source, names in sources.items():
             print(f"  {source} ({len(names)})" if len(names) > 3 else "\n".join(label(source, name) for name in names))

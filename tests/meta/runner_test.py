@@ -112,6 +112,12 @@ class Scheduling(ScratchCheck):
         self.suite("busy", tier="sandbox")
         self.expect("3 passed, 0 failed, 0 skipped", KILN_LAB_JOBS="4")
 
+    def test_linux_is_compiled_at_the_lowest_priority(self):
+        self.suite("a", top="# lab up --kernel=built")
+        self.write("lab/lab", self.read("lab/lab").replace('echo "$@"', 'echo "$@" "$(chrt --pid $$ | grep -o SCHED_.*)"'))
+        self.expect("1 passed, 0 failed, 0 skipped")
+        self.assertIn("base --kernel=built SCHED_IDLE\n", self.read("build/lab-calls"))
+
     def test_a_failed_test_does_not_stop_the_others(self):
         self.part("a", "false", cost=2)
         self.part("b", "echo NOT CHECKED: no tool", load="background")
