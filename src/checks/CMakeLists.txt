@@ -6,8 +6,8 @@ kiln_layer(checks RANK 9
     packets/openflow.cc packets/prober.cc packets/rounds.cc packets/setup_messages.cc
     packets/traced_packet.cc packets/wire.cc
     paths/dns_responder.cc paths/explain.cc paths/failover.cc paths/first_hop.cc paths/forwarding.cc
-    paths/gateways.cc paths/matcher.cc paths/network.cc paths/passages.cc paths/resolution.cc
-    paths/routing_table.cc paths/rules.cc paths/uncertain_replies.cc paths/walk.cc
+    paths/gateways.cc paths/matcher.cc paths/network.cc paths/passages.cc paths/resolution.cc paths/rules.cc
+    paths/uncertain_replies.cc paths/walk.cc
     probes/check_plan.cc probes/classes.cc probes/columns.cc probes/cover.cc probes/endpoints.cc
     probes/expand.cc probes/host.cc probes/outside_hosts.cc probes/overlaps.cc probes/port_ranges.cc
     probes/probe.cc probes/sampler.cc probes/variants.cc

@@ -1,14 +1,24 @@
 kiln_layer(cli RANK 12
-  SOURCES approval.cc arguments.cc complete.cc completion.cc explain_resource.cc habits.cc help.cc import_text.cc init_answers.cc init_questions.cc init_text.cc interrupt.cc log_since.cc manual.cc option_values.cc provider_reload.cc provider_sync.cc options.cc pins_text.cc program.cc run.cc remote_options.cc saved.cc screen.cc session.cc terminal.cc toml_text.cc version.cc watch_commit.cc write_checked.cc sandbox_logs.cc sandbox_target.cc testbeds.cc libvirt_xml.cc prefetch.cc
-    graphviz.cc
-    commands/drops.cc portable.cc
-    netavark.cc vif_settings.cc
-    commands/apply.cc commands/apply_saved.cc commands/audit.cc commands/backup.cc commands/ca.cc commands/certs.cc commands/destroy.cc commands/doctor.cc commands/explain.cc commands/fmt.cc commands/history.cc commands/import.cc commands/init.cc commands/lock.cc commands/logs.cc commands/support.cc commands/manual.cc commands/plan.cc commands/reboot.cc commands/recover.cc commands/restore.cc commands/schema.cc commands/exec.cc commands/show.cc commands/status.cc commands/report.cc commands/graph.cc commands/sudoers.cc commands/trust.cc commands/validate.cc
-    commands/verify.cc commands/version.cc commands/watch.cc commands/sandbox.cc commands/serve.cc commands/provider.cc commands/vif.cc commands/test.cc commands/trace.cc commands/ports.cc
-  DEPENDS base ovsdb pki model catalog network resources health transport config planner engine survey sandbox checks serve render
-  LINK OpenSSL::Crypto CLI11::CLI11 pugixml::pugixml nlohmann_json::nlohmann_json
-  TESTS drops_test.cc netavark_test.cc
-    arguments_test.cc cli_test.cc complete_test.cc exit_code_test.cc explain_test.cc fmt_test.cc git_guards_test.cc history_hosts_test.cc import_test.cc init_test.cc interrupt_test.cc json_test.cc logs_test.cc manual_test.cc program_test.cc sandbox_option_test.cc screen_test.cc terminal_test.cc ../render/golden_for_test.cc ../render/schema_for_test.cc)
+  SOURCES approval.cc arguments.cc complete.cc completion.cc explain_resource.cc graphviz.cc habits.cc help.cc
+    import_text.cc init_answers.cc init_questions.cc init_text.cc interrupt.cc log_since.cc manual.cc
+    option_values.cc options.cc pins_text.cc portable.cc prefetch.cc program.cc provider_reload.cc
+    provider_sync.cc remote_options.cc run.cc sandbox_logs.cc sandbox_target.cc saved.cc screen.cc session.cc
+    terminal.cc testbeds.cc toml_text.cc version.cc watch_commit.cc write_checked.cc
+    commands/apply.cc commands/apply_saved.cc commands/audit.cc commands/backup.cc commands/ca.cc
+    commands/certs.cc commands/destroy.cc commands/doctor.cc commands/drops.cc commands/exec.cc
+    commands/explain.cc commands/fmt.cc commands/graph.cc commands/history.cc commands/import.cc
+    commands/init.cc commands/lock.cc commands/logs.cc commands/manual.cc commands/plan.cc commands/ports.cc
+    commands/provider.cc commands/reboot.cc commands/recover.cc commands/report.cc commands/restore.cc
+    commands/sandbox.cc commands/schema.cc commands/serve.cc commands/show.cc commands/status.cc
+    commands/sudoers.cc commands/support.cc commands/test.cc commands/trace.cc commands/trust.cc
+    commands/validate.cc commands/verify.cc commands/version.cc commands/vif.cc commands/watch.cc
+  DEPENDS base ovsdb pki model catalog network resources health transport config planner engine survey sandbox checks serve guests render
+  LINK OpenSSL::Crypto CLI11::CLI11 nlohmann_json::nlohmann_json
+  TESTS arguments_test.cc cli_test.cc complete_test.cc drops_test.cc exit_code_test.cc explain_test.cc
+    fmt_test.cc git_guards_test.cc history_hosts_test.cc import_test.cc init_test.cc interrupt_test.cc
+    json_test.cc logs_test.cc manual_test.cc program_test.cc sandbox_option_test.cc screen_test.cc
+    terminal_test.cc
+    ../render/golden_for_test.cc ../render/schema_for_test.cc)
 set_source_files_properties(version.cc PROPERTIES COMPILE_DEFINITIONS KILN_VERSION="${KILN_VERSION}")
 
 # The program: build/<preset>/kiln.

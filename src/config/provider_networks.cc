@@ -7,13 +7,11 @@
 
 #include <map>
 #include <string>
-#include "base/address.h"
-#include "base/number.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/provider_files.h"
-#include "config/sugar/subnet_options.h"
 #include "config/sugar/wiring.h"
+#include "network/host_settings.h"
 #include "network/provider_gateways.h"
 
 namespace kiln::config {
@@ -22,17 +20,16 @@ namespace {
 std::set<Ip> declared_service_addresses(const Desired& desired) {
   std::set<Ip> addresses = nat_addresses(desired);
   for (const auto& [name, balancer] : desired.rows_of(catalog::load_balancer())) {
-    for (const auto& [vip, backends] : std::get<TextMap>(balancer.at("vips")))
-      if (const auto endpoint = Endpoint::parse(vip)) addresses.insert(valid_ip(endpoint->address.text));
+    for (const network::Translation& vip : network::vips_of(balancer)) addresses.insert(vip.outer.ip);
     for (const auto& [backend, mapping] : std::get<TextMap>(balancer.at("ip-port-mappings")))
       if (const auto source = network::read_backend_mapping(mapping).source) addresses.insert(*source);
   }
   return addresses;
 }
 
-/// `kiln import` writes the rows that `subnet` generated, without that key. These are the options of such a
+/// `kiln import` writes the rows that `subnet` generated, without that key. These are such a
 /// switch's DHCP sets, which still have their generated names.
-using ImportedSubnets = std::map<Prefix, TextMap>;
+using ImportedSubnets = std::map<Prefix, const RowSpec*>;
 
 ImportedSubnets imported_subnets(const Desired& desired, const RowSpec& on) {
   ImportedSubnets subnets;
@@ -42,22 +39,17 @@ ImportedSubnets imported_subnets(const Desired& desired, const RowSpec& on) {
   for (auto set = sets.lower_bound(start); set != sets.end() && set->first.starts_with(start); ++set)
     if (const Prefix network = valid_prefix(set->second.text("cidr"));
         set->first == start + as_key_part(network.text()))
-      subnets[network] = std::get<TextMap>(set->second.at("options"));
+      subnets[network] = &set->second;
   return subnets;
-}
-
-int declared_mtu(const RowSpec& on, const ImportedSubnets& imported) {
-  for (const auto& [network, options] : imported)
-    if (!network.address.v6)
-      return number_in<int>(options.contains("mtu") ? options.at("mtu") : "").value_or(kEthernetMtu);
-  return announced_mtu(on).value_or(kEthernetMtu);
 }
 
 nlohmann::json declared_ipv6_mode(const RowSpec& on, const Prefix& network, const ImportedSubnets& imported) {
   if (!network.address.v6) return nullptr;
   if (!on.texts("subnet").empty()) return on.text("ipv6-mode");
   if (!imported.contains(network)) return nullptr;
-  return imported.at(network).contains("dhcpv6_stateless") ? "dhcpv6-stateless" : "dhcpv6-stateful";
+  return std::get<TextMap>(imported.at(network)->at("options")).contains("dhcpv6_stateless")
+             ? "dhcpv6-stateless"
+             : "dhcpv6-stateful";
 }
 
 std::optional<Ip> declared_gateway(const network::Model& model, const RowSpec& on, const Prefix& network) {
@@ -113,9 +105,12 @@ std::string provider_networks(const Desired& desired) {
     declared["shared"] = std::ranges::count(desired.provider.shared_networks, name) > 0;
     declared["external"] = std::ranges::count(desired.provider.external_networks, name) > 0;
     const ImportedSubnets imported = imported_subnets(desired, on);
-    declared["mtu"] = declared_mtu(on, imported);
+    const bool has_imported_dhcp = !imported.empty() && !imported.begin()->first.address.v6;
+    declared["mtu"] =
+        (has_imported_dhcp ? network::dhcp_offer(*imported.begin()->second).mtu : network::mtu_of_switch(on))
+            .value_or(network::kEthernetMtu);
     std::set<Prefix> subnets = subnets_of(model, on);
-    for (const auto& [network, options] : imported) subnets.insert(network);
+    for (const auto& [network, set] : imported) subnets.insert(network);
     for (const Prefix& network : subnets) {
       const RowSpec* dhcp = declared_dhcp(desired, on, network);
       declared["subnets"].push_back(declared_subnet(on, network, declared_gateway(model, on, network),

@@ -1,21 +1,17 @@
 #include "health/beside.h"
 
 #include <algorithm>
-#include <set>
 #include <span>
 #include <tuple>
 
 #include "base/visible_text.h"
 #include "catalog/catalog.h"
-#include "health/live_network.h"
-#include "health/works_parts.h"
+#include "network/filters.h"
 #include "network/prefetch.h"
-#include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
 #include "resources/podman/podman.h"
-#include "resources/rows/exclusive.h"
 #include "rows/map_keys.h"
 
 namespace kiln::health {
@@ -68,37 +64,19 @@ constexpr Column kOfPorts[] = {
     {"mirror_rules", "mirror", catalog::mirror, "mirrors the port's traffic"}};
 
 /// Somebody else's text, of a length that a line holds.
-std::string in_short(const std::string& text) {
-  constexpr std::size_t kMost = 80;
-  if (text.size() <= kMost) return text;
-  return std::string(utf8_prefix(text, kMost)) + "...";
+std::string in_short(const std::string& text, std::size_t most = 80) {
+  return text.size() <= most ? text : std::string(utf8_prefix(text, most)) + "...";
 }
+constexpr std::size_t kLongestAcl = 120;
 
 std::string row_name(const ovsdb::Row& row) {
   return column(row, "name").as_string().value_or("");
 }
 
-struct Acl {
-  Uuid uuid;
-  std::string action;
-  std::string direction;
-  std::int64_t priority = 0;
-  std::string match;
-  bool meant = false;  ///< somebody says so, by kMeantKey
-
-  bool drops() const { return action == "drop" || action == "reject"; }
-  bool allows() const { return action.starts_with("allow"); }
-  std::string text() const {
-    return action + ", priority " + std::to_string(priority) + ", " + direction + ", " + in_short(match);
-  }
-};
-
 class Neighbours {
  public:
   explicit Neighbours(const Context& context)
-      : context_(context), cluster_(context.desired.cluster.name), model_(live_model(context)) {
-    find_acls();
-  }
+      : context_(context), cluster_(context.desired.cluster.name), model_(live_model(context)) {}
 
   std::vector<Beside> all() && {
     add_switches();
@@ -111,11 +89,6 @@ class Neighbours {
       return std::tie(a.kind, a.text) < std::tie(b.kind, b.text);
     });
     return std::move(beside_);
-  }
-
-  std::vector<Trouble> obstacles() && {
-    judge_acls();
-    return std::move(troubles_);
   }
 
  private:
@@ -142,45 +115,29 @@ class Neighbours {
 
   static bool is_ours(const network::Row* row) { return row->manager() == network::Manager::configuration; }
 
-  /// Of each managed switch the ACLs of its own, and those of groups that one of kiln's ports on it is in.
-  void find_acls() {
-    for (const network::Row& acl : model_.all(catalog::switch_acl()))
-      if (is_ours(acl.parent)) acls_of_[acl.parent].push_back(&acl);
-    for (const network::Row& group : model_.all(catalog::port_group())) {
-      std::set<const network::Row*> switches;
-      for (const network::Row* port : model_.references(group, "ports"))
-        if (!switches.contains(port->parent) && is_ours(port) && is_ours(port->parent))
-          switches.insert(port->parent);
-      for (const network::Row* on : switches)
-        for (const network::Row& acl : model_.children(group, catalog::acl())) acls_of_[on].push_back(&acl);
-    }
+  /// The first managed switch that has the ACL, or a managed port in its group. Null if there is none.
+  const network::Row* switch_with(const network::Row& acl) const {
+    if (acl.kind == &catalog::switch_acl()) return is_ours(acl.parent) ? acl.parent : nullptr;
+    for (const network::Row* port : model_.references(*acl.parent, "ports"))
+      if (is_ours(port) && is_ours(port->parent)) return port->parent;
+    return nullptr;
   }
 
   static std::string holder_of(const network::Row& acl) {
     return (acl.kind == &catalog::acl() ? "port group " : "") + acl.parent->name();
   }
 
-  Acl acl_of(const Uuid& uuid, const ovsdb::Row& row) const {
-    return {.uuid = uuid,
-            .action = column(row, "action").as_string().value_or(""),
-            .direction = column(row, "direction").as_string().value_or(""),
-            .priority = column(row, "priority").as_integer().value_or(0),
-            .match = column(row, "match").as_string().value_or(""),
-            .meant = is_meant(row) || is_of(row, cluster_)};
-  }
-
   void add_acls() {
-    std::map<Uuid, ResourceId> ours;  // the switch that it is on
-    for (const auto& [on, acls] : acls_of_)
-      for (const network::Row* acl : acls) ours.emplace(acl->uuid, logical_switch_id(on->name()));
     for (const auto& [uuid, row] : rows_of(acls_look())) {
       if (is_of(row, cluster_) || is_of(row, kApiOwner)) continue;
       const network::Row* held = model_.find(catalog::switch_acl(), uuid);
       if (held == nullptr) held = model_.find(catalog::acl(), uuid);
-      const auto on = ours.find(uuid);
-      const Acl acl = acl_of(uuid, row);
-      add("ACL", "on " + (held == nullptr ? "no switch or port group" : holder_of(*held)) + ": " + acl.text(),
-          on != ours.end(), on != ours.end() && acl.drops() ? on->second : ResourceId{});
+      const network::Row* on = held == nullptr ? nullptr : switch_with(*held);
+      const network::Row acl(catalog::acl(), row);
+      add("ACL",
+          "on " + (held == nullptr ? "no switch or port group" : holder_of(*held)) + ": " +
+              in_short(describe_acl(acl), kLongestAcl),
+          on != nullptr, on != nullptr && drops(acl) ? logical_switch_id(on->name()) : ResourceId{});
     }
   }
 
@@ -236,48 +193,11 @@ class Neighbours {
     }
   }
 
-  /// ovn-nb(5), ACL: of those that match a packet the one of the highest priority counts.
-  void judge_acls() {
-    const ovsdb::Value* const ids = global_ids(context_.facts);
-    const bool meant = ids && ids->at(kMeantKey) == "true";
-    const bool rest_is_dropped = !meant && model_.global_option("default_acl_drop") == "true";
-    for (const auto& [on, acls] : acls_of_) {
-      const std::string name = on->name();
-      const RowSpec* spec = context_.desired.find(catalog::logical_switch(), name);
-      if (rest_is_dropped)
-        troubles_.push_back({logical_switch_id(name), kCluster,
-                             "options:default_acl_drop of NB_Global is true, and " + name +
-                                 " has ACLs: traffic that no ACL allows is dropped",
-                             "if no switch relies on this to block traffic, run `ovn-nbctl remove NB_Global "
-                             ". options default_acl_drop`" +
-                                 or_meant("NB_Global ."),
-                             Passing::by_hand});
-      for (const network::Row* row : acls) {
-        const Acl acl = acl_of(row->uuid, *row->columns);
-        const auto is_policy = [&](const network::Row* each) {
-          const Acl other = acl_of(each->uuid, *each->columns);
-          return other.allows() && other.direction == acl.direction && other.priority > acl.priority;
-        };
-        if (!acl.drops() || acl.meant || std::ranges::any_of(acls, is_policy)) continue;
-        const network::Row& holder = *row->parent;
-        if (holder.spec() != nullptr && is_exclusive(*holder.spec())) continue;  // the plan removes it
-        troubles_.push_back({logical_switch_id(name), kCluster,
-                             "an unmanaged ACL on " + holder_of(*row) +
-                                 " drops traffic, and no allow rule has a higher priority: " + acl.text(),
-                             "run `ovn-nbctl remove " + (holder.kind->table + (' ' + holder.uuid.text())) +
-                                 " acls " + acl.uuid.text() + '`' + or_meant("ACL " + acl.uuid.text()),
-                             Passing::by_hand, spec ? spec->places.self : Span{}});
-      }
-    }
-  }
-
   const Context& context_;
   std::map<const RowKind*, const ovsdb::Table*> tables_;
   const std::string& cluster_;
   const network::Model& model_;
-  std::map<const network::Row*, std::vector<const network::Row*>> acls_of_;  ///< by switch
   std::vector<Beside> beside_;
-  std::vector<Trouble> troubles_;
 };
 
 }  // namespace
@@ -299,10 +219,6 @@ std::vector<Probe> probes_of_beside(const Desired& desired, const Placement& pla
 
 std::vector<Beside> beside(const Context& context) {
   return Neighbours(context).all();
-}
-
-std::vector<Trouble> obstacles(const Context& context) {
-  return Neighbours(context).obstacles();
 }
 
 }  // namespace kiln::health

@@ -1,5 +1,6 @@
 #include "health/beside.h"
 
+#include "health/network_parts.h"
 #include "resources/nb/roster.h"
 #include "resources/resource_for_test.h"
 
@@ -46,9 +47,15 @@ class BesideTest : public testing::Test {
       text += (one.on_ours ? "on kiln's: " : "") + one.kind + ' ' + one.text + '\n';
     return text;
   }
+  std::vector<Trouble> obstacles() {
+    std::vector<Trouble> troubles;
+    std::vector<std::string> unchecked;
+    add_rule_troubles(context(), troubles, unchecked);
+    return troubles;
+  }
   std::string told() {
     std::string text;
-    for (const Trouble& trouble : obstacles(context())) text += to_text(trouble) + '\n';
+    for (const Trouble& trouble : obstacles()) text += to_text(trouble) + '\n';
     return text;
   }
 
@@ -114,8 +121,8 @@ TEST_F(BesideTest, an_acl_that_drops_on_a_switch_of_kilns_is_a_trouble) {
   add_acl(row(6), "drop", 1001);
   add_acl(row(7), "allow-related", 1000);
   EXPECT_EQ(told(),
-            "logical-switch/ls1 on cluster: an unmanaged ACL on ls1 drops traffic, and no allow rule has a "
-            "higher priority: drop, priority 1001, to-lport, ip4\n");
+            "logical-switch/ls1 on cluster: an unmanaged ACL on ls1 drops traffic, and no allow rule comes "
+            "before it: drop, priority 1001, to-lport, ip4\n");
   // A policy: some are let through, the rest is dropped.
   add_acl(row(6), "drop", 999);
   EXPECT_EQ(told(), "");
@@ -128,11 +135,10 @@ TEST_F(BesideTest, an_acl_of_a_port_group_counts_where_a_port_of_kilns_is_in_it)
   groups_[row(7)]["ports"] = ovsdb::Value(row(3));
   EXPECT_EQ(told(),
             "logical-switch/ls1 on cluster: an unmanaged ACL on port group web drops traffic, and no allow "
-            "rule has a higher priority: reject, priority 1, to-lport, ip4\n");
-  EXPECT_EQ(obstacles(context()).at(0).mend, "run `ovn-nbctl remove Port_Group " + row(7).text() + " acls " +
-                                                 row(6).text() +
-                                                 "`; to keep it instead, run `ovn-nbctl set ACL " +
-                                                 row(6).text() + " external_ids:kiln-meant=true`");
+            "rule comes before it: reject, priority 1, to-lport, ip4\n");
+  EXPECT_EQ(obstacles().at(0).mend, "run `ovn-nbctl remove Port_Group " + row(7).text() + " acls " +
+                                        row(6).text() + "`; to keep it instead, run `ovn-nbctl set ACL " +
+                                        row(6).text() + " external_ids:kiln-meant=true`");
 }
 
 TEST_F(BesideTest, an_acl_that_is_said_to_be_meant_is_no_trouble) {
@@ -141,8 +147,8 @@ TEST_F(BesideTest, an_acl_that_is_said_to_be_meant_is_no_trouble) {
   add_acl(row(7), "reject", 1000);
   acls_[row(6)]["external_ids"] = ids({{"kiln-meant", "true"}});
   EXPECT_EQ(told(),
-            "logical-switch/ls1 on cluster: an unmanaged ACL on ls1 drops traffic, and no allow rule has a "
-            "higher priority: reject, priority 1000, to-lport, ip4\n");
+            "logical-switch/ls1 on cluster: an unmanaged ACL on ls1 drops traffic, and no allow rule comes "
+            "before it: reject, priority 1000, to-lport, ip4\n");
   acls_[row(7)]["external_ids"] = ids({{"kiln-meant", "true"}});
   EXPECT_EQ(told(), "");
 }

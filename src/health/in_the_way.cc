@@ -7,6 +7,7 @@
 #include "health/beside.h"
 #include "health/tunnel_summary.h"
 #include "health/works.h"
+#include "network/filters.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 
@@ -85,9 +86,8 @@ class Way {
       }
     for (const RowKind* kind : {&catalog::acl(), &catalog::switch_acl()})
       for (const auto& [key, acl] : context_.desired.rows_of(*kind))
-        if (const std::string& action = acl.text("action"); action == "drop" || action == "reject")
-          if (concerns_an_end(acl))
-            found_.push_back("possibly the configured ACL " + key + ": " + action + ", " + acl.text("match"));
+        if (const std::string& action = acl.text("action"); network::is_drop(action) && concerns_an_end(acl))
+          found_.push_back("possibly the configured ACL " + key + ": " + action + ", " + acl.text("match"));
     for (const Beside& theirs : beside(context_))
       if (on_the_way.contains(theirs.may_stop) && !explained.contains(theirs.may_stop))
         found_.push_back("possibly the unmanaged " + theirs.kind + ' ' + theirs.text);

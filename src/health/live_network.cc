@@ -20,9 +20,12 @@
 #include "model/look.h"
 #include "model/row.h"
 #include "model/spec.h"
+#include "network/filters.h"
 #include "network/gateways.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
+#include "resources/nb/global_options.h"
+#include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/placement.h"
@@ -181,7 +184,15 @@ std::vector<Probe> live_network_probes(const Desired& desired, const resources::
 }
 
 const network::Environment& live_environment(const Context& context) {
-  return *context.cached<network::Environment>([&] { return read_environment(context); });
+  return *context.cached<network::Environment>([&] {
+    network::Environment environment = read_environment(context);
+    if (const ovsdb::Value* const ids = resources::global_ids(context.facts))
+      environment.is_default_drop_meant =
+          ids->at(kMeantKey) == "true" || ids->at(resources::kOptionListPrefix + context.desired.cluster.name)
+                                              .value_or("")
+                                              .contains(network::kDefaultDropOption);
+    return environment;
+  });
 }
 
 const Bindings& live_bindings(const Context& context) {

@@ -43,8 +43,7 @@ RowsLook service_monitors_look() {
 
 class BackendReader {
  public:
-  /// The switches and routers that have a load balancer.
-  using Holders = std::vector<const network::Row*>;
+  using Holders = std::set<const network::Row*>;
 
   BackendReader(const resources::Context& context, TimePoint now)
       : context_(context),
@@ -62,18 +61,17 @@ class BackendReader {
     }
   }
 
-  LiveBackend read(const network::Row& balancer, const Holders& holders, const LiveVip& vip,
-                   std::string address) {
-    LiveBackend backend{.address = std::move(address)};
-    const std::optional<Endpoint> endpoint = Endpoint::parse(backend.address);
-    if (!endpoint) return backend;  // a variable of a template
+  LiveBackend read(const LiveVip& vip, const Holders& holders, std::string text) {
+    LiveBackend backend{.address = std::move(text)};
+    const std::optional<network::ServiceAddress> address = network::ServiceAddress::parse(backend.address);
+    if (!address) return backend;  // a variable of a template
     const network::Row* port = nullptr;
     if (vip.has_health_check) {
       const std::string name =
-          network::read_backend_mapping(balancer.entry("ip-port-mappings", endpoint->address.bracketed()))
-              .port;
+          network::read_backend_mapping(vip.row->entry("ip-port-mappings", address->host())).port;
       port = model_.named(catalog::logical_switch_port(), name);
-      if (const auto found = monitors_.find({name, endpoint->address.text, endpoint->port, vip.protocol});
+      if (const auto found = monitors_.find({name, address->ip.text(), address->port,
+                                             vip.row->value("protocol").as_string().value_or("tcp")});
           found != monitors_.end()) {
         const auto& [uuid, status] = found->second;
         backend.monitor = uuid;
@@ -81,8 +79,8 @@ class BackendReader {
         if (!status.empty())
           backend.state = status == "online" ? LiveBackend::State::online : LiveBackend::State::offline;
       }
-    } else if (const std::optional<Ip> ip = Ip::parse(endpoint->address.text)) {
-      port = port_with(*ip, holders);
+    } else {
+      port = port_with(address->ip, holders);
     }
     if (port != nullptr && !port->is_set("type") && backend.state != LiveBackend::State::offline)
       judge_port(*port, backend);
@@ -110,24 +108,12 @@ class BackendReader {
   /// or is next to such a switch. Null for a backend elsewhere: its address may be in use in several
   /// networks.
   const network::Row* port_with(const Ip& ip, const Holders& holders) {
-    if (ports_.empty())
-      for (const network::Row& port : model_.all(catalog::logical_switch_port()))
-        for (const Ip& own : network::ips_of(port)) ports_[own].insert(&port);
-    std::set<const network::Row*> ports = ports_[ip];
+    std::vector<const network::Row*> ports = model_.ports_with(ip);
     std::erase_if(ports, [&](const network::Row* port) {
-      return port->parent == nullptr || std::ranges::none_of(holders, [&](const network::Row* holder) {
-               return is_near(*port->parent, *holder);
-             });
+      return std::ranges::none_of(
+          holders, [&](const network::Row* holder) { return model_.share_router(*port->parent, *holder); });
     });
-    return ports.size() == 1 ? *ports.begin() : nullptr;
-  }
-
-  bool is_near(const network::Row& on, const network::Row& holder) const {
-    return &on == &holder || std::ranges::any_of(model_.links_of(on), [&](const network::Link& link) {
-      return std::ranges::any_of(model_.links_of(holder), [&](const network::Link& other) {
-        return &other.router() == &link.router();
-      });
-    });
+    return ports.size() == 1 ? ports.front() : nullptr;
   }
 
   const resources::Context& context_;
@@ -138,19 +124,7 @@ class BackendReader {
   /// The UUID and the status, by logical port, address, port number and protocol.
   std::map<std::tuple<std::string, std::string, std::int64_t, std::string>, std::pair<Uuid, std::string>>
       monitors_;
-  std::map<Ip, std::set<const network::Row*>> ports_;
 };
-
-LiveVip read_vip(const network::Model& model, const network::Row& balancer, const std::string& address) {
-  const auto is_checked = [&](const network::Row& check) { return check.text("vip") == address; };
-  return {
-      .resource = {catalog::load_balancer().name, std::string(balancer.marked_key())},
-      .load_balancer = balancer.name(),
-      .address = address,
-      .protocol = balancer.value("protocol").as_string().value_or("tcp"),
-      .place = balancer.place("vips." + address),
-      .has_health_check = std::ranges::any_of(model.children(balancer, catalog::health_check()), is_checked)};
-}
 
 }  // namespace
 
@@ -165,26 +139,17 @@ std::vector<Probe> live_vip_probes(const Desired& desired) {
 
 std::vector<LiveVip> live_vips(const resources::Context& context, TimePoint now) {
   const network::Model& model = resources::live_model(context);
-  std::map<Uuid, BackendReader::Holders> holders;
-  for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_router()})
-    for (const network::Row& holder : model.all(*kind))
-      for (const network::Row* balancer : model.load_balancers_of(holder))
-        holders[balancer->uuid].push_back(&holder);
   BackendReader reader(context, now);
   std::vector<LiveVip> vips;
-  for (const network::Row& balancer : model.all(catalog::load_balancer())) {
-    if (balancer.manager() != network::Manager::configuration) continue;
-    std::set<std::string> names;
-    for (const network::Row* holder : holders[balancer.uuid]) names.insert(holder->name());
-    for (const auto& [address, backends] : balancer.map("vips")) {
-      LiveVip& vip = vips.emplace_back(read_vip(model, balancer, address));
-      vip.attached_to.assign(names.begin(), names.end());
-      for (const std::string& backend : split(backends, ','))
-        vip.backends.push_back(
-            reader.read(balancer, holders[balancer.uuid], vip, std::string(trim(backend))));
-    }
+  for (const network::Translation& one : model.translations().all()) {
+    if (one.is_nat() || one.row->manager() != network::Manager::configuration) continue;
+    const auto is_checked = [&](const network::Row& check) { return check.text("vip") == one.name; };
+    LiveVip& vip = vips.emplace_back(
+        LiveVip{one, std::ranges::any_of(model.children(*one.row, catalog::health_check()), is_checked)});
+    const BackendReader::Holders holders = model.translations().holders_of(*one.row);
+    for (std::string& backend : one.written_backends())
+      vip.backends.push_back(reader.read(vip, holders, std::move(backend)));
   }
-  std::ranges::sort(vips, {}, [](const LiveVip& vip) { return std::tie(vip.load_balancer, vip.address); });
   return vips;
 }
 
@@ -192,7 +157,7 @@ std::string unchecked_vips(const resources::Context& context, const std::vector<
   if (context.facts.seen<RowsSeen>(kCluster, service_monitors_look()) != nullptr) return "";
   std::vector<std::string> addresses;
   for (const LiveVip& vip : vips)
-    if (vip.has_health_check) addresses.push_back(vip.address);
+    if (vip.has_health_check) addresses.push_back(vip.name);
   if (addresses.empty()) return "";
   const bool lacks_table = context.desired.connects_directly() && context.desired.southbound.remotes.empty();
   return "kiln cannot read the health checks of " + names_in_short(std::move(addresses)) +

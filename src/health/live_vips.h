@@ -4,12 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "base/diag.h"
 #include "base/seams.h"
 #include "base/uuid.h"
-#include "model/id.h"
 #include "model/look.h"
 #include "model/spec.h"
+#include "network/translations.h"
 #include "resources/context.h"
 
 /// The virtual addresses of the managed load balancers, and the state of their backends.
@@ -31,14 +30,9 @@ struct LiveBackend {
   std::optional<Uuid> monitor = {};  ///< its row in Service_Monitor
 };
 
-struct LiveVip {
-  ResourceId resource;
-  std::string load_balancer;
-  std::string address;
-  std::string protocol;
-  Span place;
+/// It points into the live model of its context.
+struct LiveVip : network::Translation {
   bool has_health_check = false;
-  std::vector<std::string> attached_to = {};  ///< names of switches and routers
   std::vector<LiveBackend> backends = {};
 };
 

@@ -30,7 +30,4 @@ void check_selection_fields(const resources::Context& context, Diags& diags);
 void add_gateway_troubles(const resources::Context& context, std::vector<Trouble>& troubles,
                           std::vector<std::string>& unchecked);
 void add_down_port_troubles(const resources::Context& context, std::vector<Trouble>& troubles);
-/// Unmanaged ACLs that let through traffic which a managed ACL, or the default, would drop.
-void add_unmanaged_allow_troubles(const resources::Context& context, std::vector<Trouble>& troubles);
-
 }  // namespace kiln::health

@@ -124,7 +124,7 @@ void add_network_troubles(const Context& context, std::vector<Trouble>& troubles
   for (Trouble& trouble : logged_rejections(context))
     if (!reported.contains(trouble.resource)) troubles.push_back(std::move(trouble));
   add_gateway_troubles(context, troubles, unchecked);
-  add_unmanaged_allow_troubles(context, troubles);
+
   // With nodes, the checks of the database's members report this.
   if (!context.desired.connects_directly()) return;
   if (const std::string why = why_no_southbound(context); !why.empty())

@@ -24,7 +24,12 @@ namespace {
 using BackendState = LiveBackend::State;
 
 Trouble warning_about(const LiveVip& vip, std::string text, std::string fix) {
-  return {vip.resource, kCluster, std::move(text), std::move(fix), Passing::by_hand, vip.place};
+  return {{vip.row->kind->name, std::string(vip.row->marked_key())},
+          kCluster,
+          std::move(text),
+          std::move(fix),
+          Passing::by_hand,
+          vip.row->place("vips." + vip.name)};
 }
 
 std::size_t count_backends(const LiveVip& vip, BackendState state) {
@@ -32,7 +37,7 @@ std::size_t count_backends(const LiveVip& vip, BackendState state) {
 }
 
 Trouble without_live_backend(const LiveVip& vip) {
-  const std::string start = "VIP " + vip.address + " has no live backend: ";
+  const std::string start = "VIP " + vip.name + " has no live backend: ";
   if (vip.backends.empty())
     return warning_about(vip, start + "its list of backends is empty", "add a backend, or remove the VIP");
   std::vector<std::string> parts;
@@ -67,7 +72,7 @@ Trouble still_in_rotation(const LiveVip& vip, const std::vector<const LiveBacken
     fix += "; to stop the connections until the next health check, run `ovn-sbctl " + join(commands, " -- ") +
            '`';
   return warning_about(vip,
-                       fmt::format("VIP {} still sends connections to {}, although {}", vip.address,
+                       fmt::format("VIP {} still sends connections to {}, although {}", vip.name,
                                    names_in_short(std::move(addresses)), first.cause),
                        std::move(fix));
 }

@@ -59,8 +59,7 @@ class Judge {
     }
     add_listener_troubles(context_, troubles_);
     add_tunnel_troubles(context_, troubles_);
-    for (std::vector<Trouble> more : {openings(context_), obstacles(context_)})
-      troubles_.insert(troubles_.end(), more.begin(), more.end());
+    std::ranges::move(openings(context_), std::back_inserter(troubles_));
     add_key_troubles(context_, troubles_);
     add_bgp_troubles(context_, troubles_);
     judge_northd();

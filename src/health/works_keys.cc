@@ -4,6 +4,7 @@
 
 #include "catalog/catalog.h"
 #include "health/works_parts.h"
+#include "network/row.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/port_move.h"
@@ -67,7 +68,7 @@ const Keys& keys_of_switches() {  // Logical_Switch, other_config
 void judge_keys(const ovsdb::Row& row, const RowSpec& spec, const char* column_name, const Keys& keys,
                 const std::string& where, std::vector<Trouble>& troubles,
                 const std::set<std::string>& here = {}) {
-  if (is_meant(row)) return;
+  if (network::has_meant_mark(row)) return;
   const State kilns = rows::seen_keys(spec, row);
   for (const auto& [key, value] : column(row, column_name).as_string_map()) {
     if (kilns.contains(std::string(column_name) + ':' + key)) continue;
@@ -79,7 +80,7 @@ void judge_keys(const ovsdb::Row& row, const RowSpec& spec, const char* column_n
         {row_id(spec), kCluster,
          std::string(column_name) + ':' + key + " = " + value + " was set outside kiln: " +
              (known == keys.end() ? "see ovn-nb(5) for its effect" : known->second.does),
-         "run `ovn-nbctl remove " + where + ' ' + column_name + ' ' + key + '`' + or_meant(where),
+         "run `ovn-nbctl remove " + where + ' ' + column_name + ' ' + key + '`' + network::or_meant(where),
          Passing::by_hand});
   }
 }

@@ -40,15 +40,6 @@ void add_tunnel_troubles(const resources::Context& context, std::vector<Trouble>
 /// Ports on which a database server must listen and does not, with the process that uses the port instead.
 void add_listener_troubles(const resources::Context& context, std::vector<Trouble>& troubles);
 
-/// Behind what takes something of somebody's away: how to say instead, on the row "TABLE UUID", that it is
-/// meant.
-inline std::string or_meant(const std::string& record) {
-  return "; to keep it instead, run `ovn-nbctl set " + record + " external_ids:" + kMeantKey + "=true`";
-}
-inline bool is_meant(const ovsdb::Row& row) {
-  return column(row, "external_ids").at(kMeantKey) == "true";
-}
-
 /// Keys that others have set in maps of kiln's rows (Logical_Switch.other_config,
 /// Logical_Switch_Port.options), with what they do: kiln takes none of them away.
 void add_key_troubles(const resources::Context& context, std::vector<Trouble>& troubles);

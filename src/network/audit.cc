@@ -39,7 +39,7 @@ Audit audit(const ovsdb::Tables& tables) {
   Report report(model);
   check_rows(report);
   check_syntax(report);
-  check_acl_order(report);
+
   check_unused_rows(report);
 
   Audit result;

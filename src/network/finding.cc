@@ -50,6 +50,13 @@ Finding& Report::warning(std::string slug, const Row& row, std::string key, std:
   return finding;
 }
 
+Finding& Report::problem(std::string slug, const Row& row, std::string key, const std::string& what,
+                         std::string fix) {
+  Finding& finding = warning(std::move(slug), row, std::move(key), row.subject() + ": " + what);
+  finding.may_be_written = true;
+  return finding.unhealthy(what, std::move(fix));
+}
+
 Finding& Report::missing(std::string slug, const Row& row, std::string key, std::string if_unknown,
                          const std::string& problem, const std::string& fix) {
   if (model.is_complete() && !problem.empty())

@@ -58,6 +58,7 @@ struct Environment {
   std::map<std::string, Chassis> chassis;
   bool has_all_chassis = false;
   const std::map<std::string, std::string>* bindings = nullptr;  ///< chassis by port name; null if unknown
+  bool is_default_drop_meant = false;  ///< `default_acl_drop` is marked as intended, or kiln has set it
   std::set<std::string> dhcp_options;  ///< that the running OVN knows; empty if unknown
 };
 
@@ -75,6 +76,9 @@ class Report {
   Finding& error(std::string slug, const Row& row, std::string key, std::string message);
   Finding& doubt(std::string slug, const Row& row, std::string key, std::string message);
   Finding& warning(std::string slug, const Row& row, std::string key, std::string message);
+  /// Something outside the configuration keeps the row from working. That never stops a plan.
+  Finding& problem(std::string slug, const Row& row, std::string key, const std::string& what,
+                   std::string fix);
   /// Something is missing. If others may have it, this is a warning with the text `if_unknown`. Otherwise the
   /// row has `problem`. With an empty `problem` it is a warning in both cases.
   Finding& missing(std::string slug, const Row& row, std::string key, std::string if_unknown,

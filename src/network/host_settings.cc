@@ -3,21 +3,16 @@
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
-#include <optional>
-#include <string>
 #include <string_view>
-#include <variant>
-#include <vector>
+#include <utility>
 
+#include "base/address_pool.h"
 #include "base/number.h"
-#include "catalog/catalog.h"
-#include "model/spec.h"
+#include "base/text.h"
 #include "network/ports.h"
 
 namespace kiln::network {
 namespace {
-
-constexpr const char* kDhcpOptionKeys[] = {"dhcpv4-options", "dhcpv6-options"};
 
 /// The elements of a list or a string in OVN's syntax.
 std::vector<std::string> words_in_option(std::string value) {
@@ -27,32 +22,25 @@ std::vector<std::string> words_in_option(std::string value) {
   return words;
 }
 
-void append_ips_in_option(const std::string& value, std::vector<std::string>& ips) {
-  for (const Prefix& prefix : addresses_in_option(value)) ips.push_back(prefix.address.text());
+void append_ips(const std::string& option, std::vector<Ip>& ips) {
+  for (const Prefix& prefix : addresses_in_option(option)) ips.push_back(prefix.address);
 }
 
-void append_domains_in_option(const std::string& value, std::vector<std::string>& domains) {
-  for (const std::string& domain : words_in_option(value))
+void append_domains(const std::vector<std::string>& more, std::vector<std::string>& domains) {
+  for (const std::string& domain : more)
     if (std::ranges::count(domains, domain) == 0) domains.push_back(domain);
 }
 
-std::vector<IpInterface> parse_networks(const std::vector<std::string>& texts) {
-  std::vector<IpInterface> networks;
-  for (const std::string& text : texts)
-    if (const auto network = IpInterface::parse(text))
-      networks.push_back(*network);
-    else if (const auto host = IpAddress::parse(text))
-      networks.push_back({.address = *host, .prefix_length = host->v6 ? 128 : 32});
-  return networks;
+std::vector<Prefix> prefixes_in(const RowSpec* on, const char* key) {
+  return addresses_in_option(on == nullptr ? "" : join(on->texts(key), " "));
 }
 
-NetworkIndex gateways_on(const Model& model, const RowSpec& on) {
-  const std::vector<Link>& links = model.links_of(model.at(on));
-  if (links.empty()) return NetworkIndex(parse_networks(on.texts("gateway")));
+std::vector<Prefix> gateways_on(const Model& model, const Row& on) {
+  if (model.links_of(on).empty()) return prefixes_in(on.spec(), "gateway");
   std::vector<Prefix> networks;
-  for (const Link& link : links)
+  for (const Link& link : model.links_of(on))
     std::ranges::copy(networks_of(*link.router_port), std::back_inserter(networks));
-  return NetworkIndex(networks);
+  return networks;
 }
 
 std::vector<HostRoute> classless_routes(const Row& dhcp) {
@@ -68,84 +56,180 @@ std::vector<HostRoute> classless_routes(const Row& dhcp) {
   return routes;
 }
 
+int preference_in(const std::string& word) {
+  return word.starts_with("HIGH") ? 2 : word.starts_with("LOW") ? 0 : 1;
+}
+
 }  // namespace
 
+std::optional<int> announced_mtu(const Row& on) {
+  if (const auto given = on.number("mtu")) return static_cast<int>(*given);
+  return on.text("physnet").empty() ? std::optional(kOverlayMtu) : std::nullopt;
+}
+
+std::optional<int> mtu_of_switch(const Row& on) {
+  const std::optional<int> offered = number_in<int>(on.entry("dhcp-options", "mtu"));
+  return offered ? offered : announced_mtu(on);
+}
+
+Ip link_local_of(Mac mac) {
+  return eui64_address({{true, Number{0xfe80} << 112U}, 64}, mac);
+}
+
 std::vector<Prefix> addresses_in_option(const std::string& value) {
-  std::string words = value;
-  std::ranges::replace_if(
-      words, [](char letter) { return letter == '{' || letter == '}' || letter == ','; }, ' ');
   std::vector<Prefix> addresses;
-  for_each_word(words, [&](std::string_view word) {
+  for (const std::string& word : words_in_option(value))
     if (const auto prefix = Prefix::parse(word)) addresses.push_back(*prefix);
-  });
   return addresses;
 }
 
-/// A client that gets classless routes ignores the option `router` (RFC 3442).
-std::vector<HostRoute> routes_from_dhcp(const Row& dhcp) {
-  std::vector<HostRoute> routes = classless_routes(dhcp);
-  if (const std::vector<Prefix> routers = addresses_in_option(dhcp.option("router"));
-      routes.empty() && !routers.empty())
-    routes.push_back(default_route_by(routers.front().address));
-  return routes;
+Offer dhcp_offer(const Row& options) {
+  Offer offer;
+  offer.subnet = Prefix::parse(options.text("cidr"));
+  offer.server = Ip::parse(options.option("server_id"));
+  if (const std::vector<Prefix> routers = addresses_in_option(options.option("router")); !routers.empty())
+    offer.router = routers.front().address;
+  offer.routes = classless_routes(options);
+  offer.has_classless_routes = !offer.routes.empty();
+  // A client that gets classless routes ignores the option `router` (RFC 3442).
+  if (offer.routes.empty() && offer.router) offer.routes.push_back(default_route_by(*offer.router));
+  append_ips(options.option("dns_server"), offer.dns_servers);
+  for (const char* const name : {"domain_search_list", "domain_name", "domain_search"})
+    append_domains(words_in_option(options.option(name)), offer.search_domains);
+  offer.mtu = number_in<int>(options.option("mtu"));
+  return offer;
 }
 
-SwitchHosts::SwitchHosts(const Model& model, const RowSpec& on)
+Offer advertised_offer(const Model& model, const Row& on) {
+  Offer offer;
+  std::vector<std::pair<int, HostRoute>> routes;  // each with its preference
+  for (const Link& link : model.links_of(on)) {
+    const auto setting = [&](const char* key) { return link.router_port->entry("ipv6-ra-configs", key); };
+    append_ips(setting("rdnss"), offer.dns_servers);
+    append_domains(words_in_option(setting("dnssl")), offer.search_domains);
+    const auto mac = parse_mac(link.router_port->text("mac"));
+    if (setting("address_mode").empty() || !link.is_enabled() || !mac) continue;
+    routes.emplace_back(preference_in(setting("router_preference")), default_route_by(link_local_of(*mac)));
+    for (const std::string& entry : split(setting("route_info"), ','))
+      if (const auto prefix = Prefix::parse(entry.substr(entry.find('-') + 1)))
+        routes.push_back({preference_in(entry), {prefix->network(), link_local_of(*mac)}});
+    if (const auto mtu = number_in<int>(setting("mtu"))) offer.mtu = mtu;
+  }
+  // A host prefers the routers with the highest preference for each prefix (RFC 4191).
+  std::map<Prefix, int> best;
+  for (const auto& [preference, route] : routes)
+    best[route.prefix] = std::max(best[route.prefix], preference);
+  for (const auto& [preference, route] : routes)
+    if (preference == best.at(route.prefix)) offer.routes.push_back(route);
+  return offer;
+}
+
+SwitchHosts::SwitchHosts(const Model& model, const Row& on)
     : model_(&model),
       on_(&on),
-      subnets_(parse_networks(on.texts("subnet"))),
-      routers_(gateways_on(model, on)) {}
+      spec_(on.spec()),
+      subnets_(prefixes_in(spec_, "subnet")),
+      routers_(gateways_on(model, on)),
+      advertised_(advertised_offer(model, on)) {}
 
-std::optional<int> SwitchHosts::find_prefix_length(const IpAddress& address,
-                                                   const RowSpec* dhcp_options) const {
-  for (const NetworkIndex* index : {&subnets_, &routers_})
-    if (const auto found = index->first_containing(address)) return index->at(*found).prefix_length;
-  const auto cidr = dhcp_options == nullptr ? std::nullopt : IpInterface::parse(dhcp_options->text("cidr"));
-  return cidr && cidr->contains(address) ? std::optional(cidr->prefix_length) : std::nullopt;
+const Offer& SwitchHosts::offer_to(const Row& port, bool v6) {
+  const Row* options = model_->reference(port, v6 ? "dhcpv6-options" : "dhcpv4-options");
+  const auto [offer, is_new] = offers_.try_emplace(options);
+  if (is_new && options != nullptr) offer->second = dhcp_offer(*options);
+  return offer->second;
 }
 
-std::vector<std::string> SwitchHosts::default_ips(const RowSpec& port, int mtu) const {
-  constexpr int kLeastMtuForIpv6 = 1280;
-  const RowSpec* dhcp_options = model_->desired()->find(catalog::dhcp_options(), port.text("dhcpv4-options"));
-  const std::optional<Mac> mac = parse_mac(mac_of(port));
-  std::vector<std::string> ips;
-  for (const PortAddress& entry : addresses_of(port)) {
-    if (!mac || entry.mac != mac) continue;
-    for (const Prefix& ip : entry.ips) {
-      const IpAddress address{ip.address.text(), ip.address.v6};
-      if (address.v6 && mtu < kLeastMtuForIpv6) continue;
-      if (const auto length = find_prefix_length(address, dhcp_options))
-        ips.push_back(IpInterface{.address = address, .prefix_length = *length}.text());
-    }
+std::optional<Prefix> SwitchHosts::configured_subnet(const Ip& ip) const {
+  for (const NetworkIndex* index : {&subnets_, &routers_})
+    if (const auto found = index->first_containing(ip)) return index->at(*found).network();
+  return std::nullopt;
+}
+
+/// OVN answers only a port that has an address in `cidr`.
+std::optional<int> SwitchHosts::link_mtu(const Row& port) {
+  const Offer& offer = offer_to(port, false);
+  const auto is_served = [&](const Ip& ip) { return offer.subnet && offer.subnet->contains(ip); };
+  if (offer.mtu && (is_dynamic(port) || std::ranges::any_of(ips_of(port), is_served))) return offer.mtu;
+  return spec_ == nullptr || spec_->texts("subnet").empty() ? std::nullopt : mtu_of_switch(*spec_);
+}
+
+HostAddress SwitchHosts::learned_address(const Row& port, const Ip& ip, Mac mac) {
+  HostAddress address{.ip = ip, .mac = mac, .subnet = configured_subnet(ip), .mtu = link_mtu(port)};
+  if (const Offer& offer = offer_to(port, false); offer.subnet && offer.subnet->contains(ip)) {
+    address.subnet = offer.subnet->network();
+    address.routes = offer.routes;
+  } else if (ip.v6 && !advertised_.routes.empty()) {
+    address.routes = advertised_.routes;
+    // Linux ignores an advertised MTU that exceeds that of the interface.
+    if (advertised_.mtu) address.mtu = std::min(*advertised_.mtu, address.mtu.value_or(*advertised_.mtu));
   }
-  return ips;
+  if (const auto ipam = address.subnet ? std::nullopt : Prefix::parse(on_->entry("other-config", "subnet"));
+      ipam && ipam->contains(ip))
+    address.subnet = ipam->network();
+  if (!address.mtu && !model_->localnets_of(*on_).empty()) address.mtu = kEthernetMtu;
+  return address;
+}
+
+std::vector<HostAddress> SwitchHosts::learned_addresses(const Row& port) {
+  std::vector<HostAddress> addresses;
+  for (const auto& [mac, ips] : addresses_of(port))
+    for (const Prefix& own : ips)
+      if (mac && own.address.is_unicast() &&
+          std::ranges::count(addresses, own.address, &HostAddress::ip) == 0)
+        addresses.push_back(learned_address(port, own.address, *mac));
+  return addresses;
+}
+
+std::optional<Ip> SwitchHosts::learned_resolver(const Row& port) {
+  for (const Offer* offer : {&offer_to(port, false), &offer_to(port, true), &std::as_const(advertised_)})
+    if (!offer->dns_servers.empty()) return offer->dns_servers.front();
+  return std::nullopt;
+}
+
+std::vector<Prefix> SwitchHosts::static_addresses(const Row& port, int mtu) {
+  constexpr int kLeastMtuForIpv6 = 1280;
+  const std::optional<Mac> mac = parse_mac(mac_of(port));
+  std::vector<Prefix> addresses;
+  for (const PortAddress& entry : addresses_of(port))
+    for (const auto& [ip, length] : entry.ips) {
+      if (!mac || entry.mac != mac || (ip.v6 && mtu < kLeastMtuForIpv6)) continue;
+      std::optional<Prefix> subnet = configured_subnet(ip);
+      if (!subnet) subnet = offer_to(port, false).subnet;
+      if (subnet && subnet->contains(ip)) addresses.push_back({ip, subnet->length});
+    }
+  return addresses;
+}
+
+std::vector<std::string> SwitchHosts::default_ips(const Row& port, int mtu) {
+  std::vector<std::string> texts;
+  std::ranges::transform(static_addresses(port, mtu), std::back_inserter(texts), cidr_text);
+  return texts;
+}
+
+/// The host may be the gateway itself.
+std::optional<Ip> SwitchHosts::router_in(const Prefix& own) {
+  const std::vector<std::size_t>& inside = routers_.inside(own);
+  if (inside.empty() || routers_.at(inside.front()).address == own.address) return std::nullopt;
+  return routers_.at(inside.front()).address;
 }
 
 std::string SwitchHosts::gateway_of(const std::string& ip) {
-  const auto own = IpInterface::parse(ip);
-  if (!own) return {};
-  const auto& inside = routers_.inside(*own);
-  // The host may be the gateway itself.
-  return inside.empty() || routers_.at(inside.front()).address == own->address
-             ? ""
-             : routers_.at(inside.front()).address.text;
+  const std::optional<Prefix> own = Prefix::parse(ip);
+  const std::optional<Ip> router = own ? router_in(*own) : std::nullopt;
+  return router ? router->text() : "";
 }
 
 void SwitchHosts::add_routes(const Row& port, HostSettings& settings) {
-  std::vector<std::string> gateways;
-  for (const char* const key : kDhcpOptionKeys)
-    if (const Row* dhcp = model_->reference(port, key))
-      append_ips_in_option(dhcp->option("router"), gateways);
-  for (const std::string& address : settings.addresses) gateways.push_back(gateway_of(address));
-  if (const Row* dhcp = model_->reference(port, "dhcpv4-options")) settings.routes = classless_routes(*dhcp);
-  const bool has_classless_routes = !settings.routes.empty();
+  const Offer& offer = offer_to(port, false);
+  std::vector<std::optional<Ip>> gateways{offer.router, offer_to(port, true).router};
+  for (const Prefix& address : settings.addresses) gateways.push_back(router_in(address));
+  if (offer.has_classless_routes) settings.routes = offer.routes;
   const std::vector<Ip> own = ips_of(port);
   for (const bool v6 : {false, true})
-    for (const std::string& text : gateways) {
-      const std::optional<Ip> gateway = Ip::parse(text);
+    for (const std::optional<Ip>& gateway : gateways) {
       if (!gateway || gateway->v6 != v6 || std::ranges::count(own, *gateway) > 0) continue;
-      settings.gateways.push_back(text);
-      if (v6 || !has_classless_routes) settings.routes.push_back(default_route_by(*gateway));
+      settings.gateways.push_back(*gateway);
+      if (v6 || !offer.has_classless_routes) settings.routes.push_back(default_route_by(*gateway));
       break;
     }
   std::erase_if(settings.routes, [&](const HostRoute& route) {
@@ -153,34 +237,26 @@ void SwitchHosts::add_routes(const Row& port, HostSettings& settings) {
   });
 }
 
-void SwitchHosts::add_resolver(const Row& port, HostSettings& settings) const {
-  for (const char* const key : kDhcpOptionKeys) {
-    const Row* dhcp = model_->reference(port, key);
-    if (dhcp == nullptr) continue;
-    append_ips_in_option(dhcp->option("dns_server"), settings.dns_servers);
-    for (const char* const option : {"domain_search_list", "domain_name", "domain_search"})
-      append_domains_in_option(dhcp->option(option), settings.search_domains);
+void SwitchHosts::add_resolvers(const Row& port, HostSettings& settings) {
+  for (const bool v6 : {false, true}) {
+    std::ranges::copy(offer_to(port, v6).dns_servers, std::back_inserter(settings.dns_servers));
+    append_domains(offer_to(port, v6).search_domains, settings.search_domains);
   }
-  for (const Link& link : model_->links_of(*port.parent)) {
-    append_ips_in_option(link.router_port->entry("ipv6-ra-configs", "rdnss"),
-                         settings.advertised_dns_servers);
-    append_domains_in_option(link.router_port->entry("ipv6-ra-configs", "dnssl"), settings.search_domains);
-  }
-  if (settings.dns_servers.empty()) settings.dns_servers = on_->texts("dns-servers");
-  if (settings.search_domains.empty())
-    append_domains_in_option(on_->text("dns-domain"), settings.search_domains);
+  settings.advertised_dns_servers = advertised_.dns_servers;
+  append_domains(advertised_.search_domains, settings.search_domains);
+  if (spec_ == nullptr) return;
+  if (settings.dns_servers.empty()) append_ips(join(spec_->texts("dns-servers"), " "), settings.dns_servers);
+  if (settings.search_domains.empty()) settings.search_domains = words_in_option(spec_->text("dns-domain"));
 }
 
 HostSettings SwitchHosts::settings_of(const Row& port) {
-  const int mtu = std::get<std::optional<int>>(on_->at("mtu")).value_or(WorkloadSpec{}.mtu);
   HostSettings settings;
-  settings.addresses = default_ips(*port.spec(), mtu);
-  if (on_->places.has("mtu") || model_->localnets_of(*port.parent).empty()) settings.mtu = mtu;
-  for (const char* const key : kDhcpOptionKeys)
-    if (const Row* dhcp = model_->reference(port, key))
-      if (const auto announced = number_in<int>(dhcp->option("mtu"))) settings.mtu = announced;
+  settings.mtu = link_mtu(port);
+  if (!settings.mtu) settings.mtu = advertised_.mtu;
+  if (!settings.mtu && model_->localnets_of(*on_).empty()) settings.mtu = kOverlayMtu;
+  settings.addresses = static_addresses(port, settings.mtu.value_or(kEthernetMtu));
   add_routes(port, settings);
-  add_resolver(port, settings);
+  add_resolvers(port, settings);
   return settings;
 }
 

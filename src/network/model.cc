@@ -10,6 +10,7 @@
 #include "model/bgp.h"
 #include "network/ports.h"
 #include "network/prefetch.h"
+#include "network/translations.h"
 #include "ovsdb/prefetch.h"
 #include "rows/columns.h"
 
@@ -73,6 +74,8 @@ struct Model::Indexes {
   std::map<std::tuple<std::string, int, const Row*>, std::vector<const Row*>> segments;
   std::map<const Row*, std::set<const Row*>> group_switches;
   std::map<const Row*, std::multimap<Ip, const Row*>> nat;
+  std::optional<std::vector<std::pair<Ip, const Row*>>> addresses;  ///< sorted
+  std::optional<Translations> translations;
 };
 
 Model::Model(const Desired& desired)
@@ -218,6 +221,22 @@ const std::vector<const Row*>& Model::special_ports() const {
   return table(catalog::logical_switch_port()).special_ports;
 }
 
+std::vector<const Row*> Model::ports_with(const Ip& ip) const {
+  auto& index = indexes_->addresses;
+  if (!index) {
+    index.emplace();
+    for (const Row& port : all(catalog::logical_switch_port()))
+      for (const Ip& own : ips_of(port)) index->emplace_back(own, &port);
+    std::ranges::sort(*index);
+    index->erase(std::ranges::unique(*index).begin(), index->end());
+  }
+  std::vector<const Row*> ports;
+  for (const auto& [address, port] :
+       std::ranges::equal_range(*index, ip, {}, &std::pair<Ip, const Row*>::first))
+    ports.push_back(port);
+  return ports;
+}
+
 const std::vector<Link>& Model::links_of(const Row& row) const {
   if (indexes_->links) return listed_for(*indexes_->links, row);
   auto& links = indexes_->links.emplace();
@@ -287,12 +306,15 @@ std::vector<const Row*> Model::load_balancers_of(const Row& holder) const {
   return balancers;
 }
 
-std::map<const Row*, std::vector<const Row*>> acls_by_switch(const Model& model) {
-  std::map<const Row*, std::vector<const Row*>> acls;
-  for (const Row& acl : model.all(catalog::switch_acl())) acls[acl.parent].push_back(&acl);
-  for (const Row& acl : model.all(catalog::acl()))
-    for (const Row* on : model.switches_of(*acl.parent)) acls[on].push_back(&acl);
-  return acls;
+const Translations& Model::translations() const {
+  return indexes_->translations ? *indexes_->translations : indexes_->translations.emplace(*this);
+}
+
+bool Model::share_router(const Row& one, const Row& other) const {
+  return &one == &other || std::ranges::any_of(links_of(one), [&](const Link& link) {
+    return std::ranges::count(links_of(other), &link.router(),
+                              [](const Link& each) { return &each.router(); }) > 0;
+  });
 }
 
 }  // namespace kiln::network

@@ -14,6 +14,8 @@
 
 namespace kiln::network {
 
+class Translations;
+
 /// A router port that is attached to a switch.
 struct Link {
   const Row* router_port;
@@ -63,6 +65,8 @@ class Model {
 
   /// The switch ports that have a type, options, a dynamic address or another setting that few ports have.
   const std::vector<const Row*>& special_ports() const;
+  /// The switch ports that have this address, in the order of all(). Separate networks may use one address.
+  std::vector<const Row*> ports_with(const Ip& ip) const;
   /// The links of a switch or a router.
   const std::vector<Link>& links_of(const Row& row) const;
   /// The localnet ports of a switch.
@@ -76,6 +80,10 @@ class Model {
   const std::multimap<Ip, const Row*>& nat_of(const Row& router) const;
   /// The load balancers of a switch or router, including those in its groups.
   std::vector<const Row*> load_balancers_of(const Row& holder) const;
+  /// All DNAT rules and VIPs; see translations.h.
+  const Translations& translations() const;
+  /// True if the rows are the same, or are switches or routers with a router in common.
+  bool share_router(const Row& one, const Row& other) const;
 
  private:
   struct Table;
@@ -89,8 +97,5 @@ class Model {
   rows::Overlay live_;
   std::unique_ptr<Indexes> indexes_;
 };
-
-/// The ACLs that apply on each switch: its own, and those of the groups that have a port on it.
-std::map<const Row*, std::vector<const Row*>> acls_by_switch(const Model& model);
 
 }  // namespace kiln::network

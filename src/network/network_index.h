@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/address.h"
 #include "base/ip.h"
 
 namespace kiln::network {
@@ -17,25 +16,21 @@ namespace kiln::network {
 class NetworkIndex {
  public:
   /// Entries are identified by their position in `entries`.
-  explicit NetworkIndex(std::vector<IpInterface> entries);
-  explicit NetworkIndex(const std::vector<Prefix>& entries);
+  explicit NetworkIndex(std::vector<Prefix> entries);
 
-  const IpInterface& at(std::size_t position) const { return entries_.at(position); }
+  const Prefix& at(std::size_t position) const { return entries_.at(position); }
   /// The positions of the entries whose address is in `network`, in ascending order.
-  const std::vector<std::size_t>& inside(const IpInterface& network);
+  const std::vector<std::size_t>& inside(const Prefix& network);
   /// The position of the first entry whose network contains `address`, or nothing.
-  std::optional<std::size_t> first_containing(const IpAddress& address) const;
-  std::optional<std::size_t> first_containing(const Ip& ip) const {
-    return first_containing(IpAddress{ip.text(), ip.v6});
-  }
+  std::optional<std::size_t> first_containing(const Ip& address) const;
 
  private:
   using Length = std::pair<bool, int>;  ///< whether it is IPv6, and the prefix length
 
-  std::vector<IpInterface> entries_;
+  std::vector<Prefix> entries_;
   std::set<Length> lengths_;
-  std::map<IpInterface, std::size_t> networks_;
-  std::map<Length, std::map<IpInterface, std::vector<std::size_t>>> members_;
+  std::map<Prefix, std::size_t> networks_;
+  std::map<Length, std::map<Prefix, std::vector<std::size_t>>> members_;
 };
 
 }  // namespace kiln::network

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/id.h"
 #include "model/row.h"
 #include "model/spec.h"
 #include "ovsdb/value.h"
@@ -13,6 +14,14 @@
 namespace kiln::network {
 
 enum class Manager { configuration, provider, other };
+
+inline bool has_meant_mark(const ovsdb::Row& row) {
+  return column(row, "external_ids").at(kMeantKey) == "true";
+}
+/// Ends the advice to remove something unmanaged. `record` is "TABLE UUID".
+inline std::string or_meant(const std::string& record) {
+  return "; to keep it instead, run `ovn-nbctl set " + record + " external_ids:" + kMeantKey + "=true`";
+}
 
 /// A view of one northbound row, from the configuration or from a database. Values are named by the keys of
 /// the catalog. A live row may hold any text, so every reader must expect text that does not parse.
@@ -45,6 +54,11 @@ class Row {
   Span place(const std::string& key = {}) const;
   /// False for a key that the configuration does not write itself. True for every key of a live row.
   bool is_written(const std::string& key) const { return columns != nullptr || spec_->places.has(key); }
+
+  /// "TABLE UUID", as ovn-nbctl takes a live row.
+  std::string record() const { return kind->table + (' ' + uuid.text()); }
+  /// True if someone has marked the live row as intended, so that kiln does not report it.
+  bool is_meant() const { return columns != nullptr && has_meant_mark(*columns); }
 
   bool is_set(std::string_view key) const;
   const std::string& text(std::string_view key) const;

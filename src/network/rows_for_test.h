@@ -1,7 +1,12 @@
 #pragma once
 
+#include <optional>
+#include <string>
+#include <vector>
+
 #include "catalog/catalog.h"
 #include "model/spec.h"
+#include "network/model.h"
 #include "ovsdb/value.h"
 #include "rows/columns.h"
 
@@ -35,5 +40,39 @@ inline ovsdb::Tables tables_of(const Desired& desired, bool is_marked) {
     }
   return tables;
 }
+
+/// A configuration that a test writes row by row, and its models.
+struct TestNetwork {
+  using Texts = std::vector<std::string>;
+
+  TestNetwork() { desired.cluster.name = "edge"; }
+
+  void add(const RowKind& kind, const std::string& key, const RowValues& values = {}) {
+    RowSpec& row = desired.row(kind, key);
+    for (const auto& [name, value] : values) row[name] = value;
+  }
+  /// Adds a switch, and connects it to the router `r`.
+  void attach(const std::string& on, const Texts& networks, const std::string& mac) {
+    add(catalog::logical_router(), "r");
+    add(catalog::logical_switch(), on);
+    add(catalog::logical_router_port(), "r/" + on, {{"mac", mac}, {"networks", networks}});
+    add(catalog::logical_switch_port(), on + "/up",
+        {{"type", "router"},
+         {"addresses", Texts{"router"}},
+         {"options", TextMap{{"router-port", "r-" + on}}}});
+  }
+  /// The model of the configuration, or of the rows that applying it gives. It replaces the previous one.
+  const Model& model(bool is_live) {
+    if (!is_live) return model_.emplace(desired);
+    tables = tables_of(desired, true);
+    return model_.emplace(rows::Overlay(tables), &desired);
+  }
+
+  Desired desired;
+  ovsdb::Tables tables;
+
+ private:
+  std::optional<Model> model_;
+};
 
 }  // namespace kiln::network

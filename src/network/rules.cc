@@ -11,11 +11,27 @@ void check_router_values(Report& report) {
 }
 
 void check_connections(Report& report) {
-  for (const auto rule :
-       {check_port_names, check_chassis_names, check_dhcp, check_gateways, check_ipam, check_router_addresses,
-        check_routing, check_switch_ports, check_virtual_addresses, check_dns, check_health_checks,
-        check_load_balancers, check_match_ports, check_physnets, check_port_references, check_rate_limits,
-        check_row_settings, check_tunnel_keys, check_orphaned_ports})
+  for (const auto rule : {check_port_names,
+                          check_chassis_names,
+                          check_dhcp,
+                          check_gateways,
+                          check_ipam,
+                          check_router_addresses,
+                          check_routing,
+                          check_switch_ports,
+                          check_virtual_addresses,
+                          check_dns,
+                          check_health_checks,
+                          check_load_balancers,
+                          check_match_ports,
+                          check_physnets,
+                          check_port_references,
+                          check_rate_limits,
+                          check_row_settings,
+                          check_tunnel_keys,
+                          check_orphaned_ports,
+                          check_acl_order,
+                          check_unmanaged_acls})
     rule(report);
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 #include <string>
 #include <string_view>
@@ -11,6 +12,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "network/host_settings.h"
 #include "survey/port_list.h"
 
 namespace kiln::render {
@@ -78,22 +80,24 @@ std::string ansible_variables(const ListedPort& port) {
 
 /// The values are addresses and domain names, which need no escapes. Without quotes, YAML 1.1 reads some of
 /// them as numbers.
-std::string yaml_list(const std::vector<std::string>& values) {
-  return "[\"" + join(values, "\", \"") + "\"]";
+std::string yaml_list(const auto& values) {
+  return fmt::format("[\"{}\"]", fmt::join(values, "\", \""));
 }
 
 std::string cloud_init_interface(const ListedPort& port) {
-  const survey::HostSettings& settings = port.settings;
+  const network::HostSettings& settings = port.settings;
   std::string text = fmt::format("      match:\n        macaddress: \"{}\"\n", port.mac);
   if (settings.mtu) text += fmt::format("      mtu: {}\n", *settings.mtu);
   if (settings.addresses.empty()) return text + "      dhcp4: true\n";
-  text += "      addresses: " + yaml_list(settings.addresses) + '\n';
+  text += "      addresses: " + yaml_list(settings.addresses | std::views::transform(cidr_text)) + '\n';
   // With `routes`, cloud-init 22.4 loses the prefix length 0 unless it hands the file to Netplan.
-  for (const std::string& gateway : settings.gateways)
-    text += fmt::format("      gateway{}: \"{}\"\n", gateway.contains(':') ? 6 : 4, gateway);
+  for (const Ip& gateway : settings.gateways)
+    text += fmt::format("      gateway{}: \"{}\"\n", gateway.v6 ? 6 : 4, gateway.text());
   if (settings.dns_servers.empty()) return text;
-  text += "      nameservers:\n        addresses: " + yaml_list(settings.dns_servers) + '\n';
-  if (!settings.dns_domain.empty()) text += "        search: " + yaml_list({settings.dns_domain}) + '\n';
+  text += "      nameservers:\n        addresses: " +
+          yaml_list(settings.dns_servers | std::views::transform(&Ip::text)) + '\n';
+  if (!settings.search_domains.empty())
+    text += "        search: " + yaml_list(settings.search_domains) + '\n';
   return text;
 }
 

@@ -5,7 +5,7 @@
 
 #include "base/address_pool.h"
 #include "config/provider_files.h"
-#include "config/sugar/subnet_options.h"
+#include "network/host_settings.h"
 #include "serve/networking/pools.h"
 
 namespace kiln::serve {
@@ -88,7 +88,7 @@ std::optional<Settings> Settings::with_shared(const std::string& other) const {
 }
 
 int Settings::default_mtu(bool is_physical) const {
-  const int usual = is_ovirt ? 1442 : is_physical ? config::kEthernetMtu : config::kOverlayMtu;
+  const int usual = is_ovirt ? 1442 : is_physical ? network::kEthernetMtu : network::kOverlayMtu;
   return std::min(provider.defaults.mtu.value_or(usual), max_mtu());
 }
 

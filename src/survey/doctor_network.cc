@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "health/works.h"
 #include "health/works_parts.h"
+#include "network/row.h"
 #include "resources/ovs/bridge_ports.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/workload_unit.h"
@@ -34,7 +35,7 @@ void judge_nameless_interface(const Patient& patient, const HostName& host, cons
                               Examination& found) {
   const std::string& name = text_in(interface, "name");
   const auto* seen = patient.facts().seen<HostSeen>(host, HostLook{});
-  if (seen == nullptr || !text_in(interface, "type").empty() || health::is_meant(interface) ||
+  if (seen == nullptr || !text_in(interface, "type").empty() || network::has_meant_mark(interface) ||
       column(interface, "external_ids").at("mirror-id"))
     return;
   if (const LinkSeen* link = seen->find_link(name); link != nullptr && link->up && link->carrier)

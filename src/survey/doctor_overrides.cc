@@ -17,6 +17,7 @@
 #include "network/address_owners.h"
 #include "network/gateways.h"
 #include "network/ports.h"
+#include "network/row.h"
 #include "resources/nb/rows.h"
 #include "rows/map_keys.h"
 #include "survey/doctor_parts.h"
@@ -108,32 +109,32 @@ class OverrideFinder {
  private:
   void add(const network::Row& holder, const char* column, const network::Row& row,
            const std::string& effect) {
-    if (is_managed_row(row) || health::is_meant(*row.columns)) return;
+    if (is_managed_row(row) || row.is_meant()) return;
     found_.warn(visible_text(health::provider_subject(holder)),
                 visible_text(fmt::format("an unmanaged {} {}", row.kind->one, effect)),
                 fmt::format("run `ovn-nbctl remove {} {} {} {}`{}", holder.kind->table, holder.uuid.text(),
                             column, row.uuid.text(),
-                            health::or_meant(fmt::format("{} {}", row.kind->table, row.uuid.text()))));
+                            network::or_meant(fmt::format("{} {}", row.kind->table, row.uuid.text()))));
   }
 
   /// The plan leaves these columns alone unless the configuration sets them.
   void find_restrictions(const network::Row& router, const RowKind& kind,
                          const std::vector<std::string>& keys) {
     for (const network::Row& row : model_.children(router, kind)) {
-      if (row.spec() == nullptr || health::is_meant(*row.columns)) continue;
+      if (row.spec() == nullptr || row.is_meant()) continue;
       for (const std::string& key : keys)
         if (!row.value(key).empty() && row.value(key).as_string() != "" &&
             !network::Row(*row.spec()).is_set(key))
           found_.warn(visible_text(row.subject()),
                       "its `" + key + "` was set outside kiln, and limits the traffic that it applies to",
                       "clear that column, or add the key to the configuration" +
-                          health::or_meant(fmt::format("{} {}", kind.table, row.uuid.text())));
+                          network::or_meant(fmt::format("{} {}", kind.table, row.uuid.text())));
     }
   }
 
   /// The plan keeps the keys of other tools.
   void check_options(const network::Row& row) {
-    if (!is_managed_row(row) || row.value("options").empty() || health::is_meant(*row.columns)) return;
+    if (!is_managed_row(row) || row.value("options").empty() || row.is_meant()) return;
     const std::vector<std::string> own = split(rows::seen_note(*row.columns), ' ');
     for (const auto& [key, effect, applies] : steering_options().at(row.kind)) {
       const std::string& value = row.option(key);
@@ -143,9 +144,10 @@ class OverrideFinder {
       // A router without a gateway port may get its gateway by hand.
       if (std::string_view(key) == "chassis" && !has_gateway_port(row)) continue;
       const std::string where = fmt::format("{} {}", row.kind->table, row.uuid.text());
-      found_.warn(visible_text(health::provider_subject(row)),
-                  fmt::format("options:{}={} was set outside kiln, and {}", key, visible_text(value), effect),
-                  fmt::format("run `ovn-nbctl remove {} options {}`{}", where, key, health::or_meant(where)));
+      found_.warn(
+          visible_text(health::provider_subject(row)),
+          fmt::format("options:{}={} was set outside kiln, and {}", key, visible_text(value), effect),
+          fmt::format("run `ovn-nbctl remove {} options {}`{}", where, key, network::or_meant(where)));
     }
   }
 

@@ -22,9 +22,11 @@
 #include "model/spec.h"
 #include "model/trouble.h"
 #include "network/address_owners.h"
+#include "network/filters.h"
 #include "network/model.h"
 #include "network/ports.h"
 #include "network/row.h"
+#include "network/translations.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
 #include "rows/owner.h"
@@ -56,7 +58,7 @@ Examination judge_load_balancers(const Patient& patient, const std::vector<healt
   for (const health::LiveVip& vip : vips)
     for (const health::LiveBackend& backend : vip.backends)
       if (backend.state == health::LiveBackend::State::offline)
-        offline.push_back(backend.address + " of " + vip.address);
+        offline.push_back(backend.address + " of " + vip.name);
   if (!offline.empty())
     found.notes.push_back("backends that fail their health check: " + names_in_short(offline));
   if (std::string unchecked = health::unchecked_vips(patient.context, vips); !unchecked.empty())
@@ -101,7 +103,7 @@ void judge_next_hops(const resources::Context& context, Examination& found) {
   for (const network::Row& route : model.all(catalog::static_route())) {
     const std::optional<Ip> hop = Ip::parse(route.text("nexthop"));
     if (!hop || route.parent == nullptr || route.parent->manager() == network::Manager::other ||
-        health::is_meant(*route.columns))
+        route.is_meant())
       continue;
     for (const network::Link& link : model.links_of(*route.parent)) {
       const auto has_hop = [&](const Prefix& network) { return network.contains(*hop); };
@@ -114,7 +116,7 @@ void judge_next_hops(const resources::Context& context, Examination& found) {
                    visible_text("its route to " + route.text("ip-prefix") + " has the next hop " +
                                 hop->text() + ", which is the address of no port"),
                    "correct or remove the route, or create that port" +
-                       health::or_meant("Logical_Router_Static_Route " + route.uuid.text()));
+                       network::or_meant("Logical_Router_Static_Route " + route.uuid.text()));
     }
   }
 }
@@ -155,7 +157,7 @@ void note_closed_ports(const resources::Context& context, Examination& found) {
       const std::string& match = acl.text("match");
       if (acl.text("direction") != "to-lport") continue;
       // An address set stands for the members of a group, and OVN's own services have a source port.
-      const bool admits = acl.text("action").starts_with("allow");
+      const bool admits = allows(acl);
       if (admits && (match.contains('$') || match.contains("udp.src"))) continue;
       joins.insert(admits ? &open : &filtered);
     }

@@ -1,7 +1,6 @@
 #include "survey/port_list.h"
 
 #include <algorithm>
-#include <cstddef>
 #include <map>
 #include <optional>
 #include <set>
@@ -24,6 +23,7 @@
 #include "network/host_settings.h"
 #include "network/model.h"
 #include "network/ports.h"
+#include "network/translations.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
 #include "resources/resources.h"
@@ -38,15 +38,6 @@ std::vector<std::string> ip_texts(const Row& port) {
   std::vector<std::string> texts;
   for (const Ip& ip : network::ips_of(port)) texts.push_back(ip.text());
   return texts;
-}
-
-/// The IP addresses in a value such as "{192.0.2.53, 192.0.2.54}".
-std::vector<std::string> ips_in(std::string text) {
-  std::ranges::replace_if(text, [](char c) { return c == '{' || c == '}' || c == ','; }, ' ');
-  std::vector<std::string> ips;
-  for (const std::string& word : split(text, ' '))
-    if (const std::optional<Ip> ip = Ip::parse(word)) ips.push_back(ip->text());
-  return ips;
 }
 
 /// The DNS domain of each switch.
@@ -68,13 +59,10 @@ class ConfiguredPorts {
     for (const auto& [name, group] : desired.rows_of(catalog::port_group()))
       if (!group.generated)
         for (const std::string& port : group.texts("ports")) groups_[port].push_back(name);
-    for (const Row& rule : model_.all(catalog::nat()))
-      if (rule.text("type") == "dnat_and_snat") floating_.emplace(rule.text("logical-ip"), &rule);
-    for (const Row& port : model_.all(catalog::logical_switch_port()))
-      for (const std::string& ip : ip_texts(port)) owners_[ip] += 1;
     for (const Row& set : model_.all(catalog::dns()))
       for (const auto& [name, addresses] : set.map("records")) {
-        for (const std::string& ip : ips_in(addresses)) names_.emplace(std::pair(&set, ip), name);
+        for (const Prefix& one : network::addresses_in_option(addresses))
+          names_.emplace(std::pair(&set, one.address.text()), name);
         if (name.ends_with(".arpa")) canonical_.insert(addresses);
       }
   }
@@ -94,19 +82,15 @@ class ConfiguredPorts {
     port.node = nodes_[port.key];
     port.settings = settings_of(row);
     port.dns_name = dns_name_of(row, port);
-    for (const std::string& ip : port.ips)
-      for (auto [rule, end] = floating_.equal_range(ip); rule != end; ++rule)
-        if (owners_.at(ip) == 1 || is_linked(*row.parent, *rule->second->parent))
-          port.floating_ips.push_back(rule->second->text("external-ip"));
+    for (const Ip& ip : ips_of(row))
+      for (const network::Translation* nat : model_.translations().to(ip))
+        if (nat->is_nat() && nat->row->text("type") == "dnat_and_snat" &&
+            (model_.ports_with(ip).size() == 1 || model_.share_router(*row.parent, *nat->row->parent)))
+          port.floating_ips.push_back(nat->outer.text());
     return port;
   }
 
  private:
-  bool is_linked(const Row& on, const Row& router) const {
-    return std::ranges::any_of(model_.links_of(on),
-                               [&](const network::Link& link) { return &link.router() == &router; });
-  }
-
   /// Of several names, one that a subnet gives the port is preferred.
   std::string dns_name_of(const Row& row, const ListedPort& port) const {
     std::string found;
@@ -119,14 +103,12 @@ class ConfiguredPorts {
     return found;
   }
 
-  HostSettings settings_of(const Row& row) {
-    const RowSpec& on = *row.parent->spec();
-    const network::HostSettings host = hosts_.try_emplace(on.name, model_, on).first->second.settings_of(row);
-    return {.addresses = host.addresses,
-            .gateways = host.gateways,
-            .dns_servers = host.dns_servers,
-            .dns_domain = domains_.at(on.name),
-            .mtu = host.mtu};
+  network::HostSettings settings_of(const Row& row) {
+    const std::string on = row.parent->label();
+    network::HostSettings host = hosts_.try_emplace(on, model_, *row.parent).first->second.settings_of(row);
+    // Without DHCP, no row has the domain that kiln derives.
+    if (host.search_domains.empty() && !domains_.at(on).empty()) host.search_domains = {domains_.at(on)};
+    return host;
   }
 
   network::Model model_;
@@ -135,8 +117,6 @@ class ConfiguredPorts {
   std::map<std::string, std::string> nodes_;
   std::set<std::string> canonical_;  ///< the names that reverse lookups give
   std::map<std::string, std::vector<std::string>> groups_;
-  std::multimap<std::string, const Row*> floating_;  ///< NAT rules, by internal address
-  std::map<std::string, std::size_t> owners_;        ///< how many ports have each address
   std::multimap<std::pair<const Row*, std::string>, std::string> names_;  ///< by record set and address
 };
 

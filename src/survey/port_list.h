@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +11,7 @@
 #include "engine/observation/addresses.h"
 #include "model/fact.h"
 #include "model/run_input.h"
+#include "network/host_settings.h"
 
 /// The data of `kiln ports`.
 
@@ -26,15 +26,6 @@ enum class PortState : std::uint8_t {
 };
 std::string_view to_string(PortState state);
 
-/// The network settings of a host on a port.
-struct HostSettings {
-  std::vector<std::string> addresses;  ///< those of the port whose prefix length is known, with that length
-  std::vector<std::string> gateways;   ///< at most one of each IP version
-  std::vector<std::string> dns_servers;
-  std::string dns_domain;
-  std::optional<int> mtu;
-};
-
 /// A configured switch port that a host can be attached to. A string is empty if there is no such value.
 struct ListedPort {
   std::string key;   ///< "web/web1"
@@ -47,7 +38,7 @@ struct ListedPort {
   std::vector<std::string> floating_ips;
   std::string node;  ///< the chassis that has bound it, or else the node of its workload
   PortState state = PortState::unknown;
-  HostSettings settings;
+  network::HostSettings settings;
 };
 
 /// Reads the ports and their bindings, and gives `desired` its live addresses. Fails if the northbound

@@ -48,7 +48,13 @@ std::vector<RouterStatus> router_statuses(const resources::Context& context) {
 
 VipStatus vip_status(const health::LiveVip& live) {
   using State = health::LiveBackend::State;
-  VipStatus vip{live.load_balancer, live.address, live.protocol, {}, live.attached_to};
+  std::set<std::string> holders;
+  for (const network::Row* holder : live.index->holders_of(*live.row)) holders.insert(holder->name());
+  VipStatus vip{live.row->name(),
+                live.name,
+                live.row->value("protocol").as_string().value_or("tcp"),
+                {},
+                {holders.begin(), holders.end()}};
   for (const health::LiveBackend& backend : live.backends) {
     vip.backends.push_back(backend.address);
     if (!live.has_health_check) continue;

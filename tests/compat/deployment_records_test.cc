@@ -11,7 +11,6 @@
 
 #include "base/time_span.h"
 #include "catalog/catalog.h"
-#include "cli/netavark.h"
 #include "cli/world_for_test.h"
 #include "compat/samples.h"
 #include "config/load.h"
@@ -19,6 +18,7 @@
 #include "engine/checking/rollback.h"
 #include "engine/observation/global_keys.h"
 #include "engine/watch.h"
+#include "guests/netavark.h"
 #include "health/probes.h"
 #include "model/lease.h"
 #include "model/run_record.h"
@@ -281,7 +281,7 @@ TEST(RolledBackFormat1, names_the_commit_that_was_applied_before_the_rollback) {
 TEST(RolledOutFormat2, tells_a_repair_from_a_rollout) {
   const Facts facts = northbound_of("be525148");
   const auto is_repair = [&](const std::string& added) {
-    cli::FakeFiles files;
+    FakeFiles files;
     files.files["kiln.toml"] = sample_text("be525148", "kiln.toml") + added;
     files.files["kiln.toml"].erase(0, files.files["kiln.toml"].find('\n'));  // the include
     files.files["kiln.toml"] += sample_text("be525148", "networks/ls1.toml");
@@ -389,7 +389,7 @@ class GuestMarks : public HostMarks {
  protected:
   /// What the plug-in answers to the recorded request, followed by the script that it runs.
   static std::pair<std::string, std::string> call_plugin(const char* verb) {
-    cli::FakeFiles files;
+    FakeFiles files;
     files.files["/etc/kiln/podman/pods.json"] = text_of("etc/kiln/podman/pods.json");
     std::string script;
     const Result<std::string> answer = cli::answer_netavark(

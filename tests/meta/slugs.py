@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """slugs.py [ROOT]: every slug that the code gives a finding has a page in docs/reference/messages.md, and every page a finding.
 
-A slug is the literal that names a finding where one is made: in the first arguments of error(), warning(), doubt(), missing(), refuse(),
+A slug is the literal that names a finding where one is made: in the first arguments of error(), warning(), doubt(), missing(), problem(), refuse(),
 report_twice() and bad_value(), and of members called `slug`. Prints file:line: what, and exits with 1 if there was
 anything.
 
@@ -13,7 +13,7 @@ import sys
 import tempfile
 
 # The arguments of each that may be the slug.
-CALL = re.compile(r"\b(?:(?:error|warning|doubt|missing|bad_value)\(()|refuse\(((?:\s*[\w:]+\s*,)?)|report_twice\((\s*[\w.>-]+\s*,))")
+CALL = re.compile(r"\b(?:(?:error|warning|doubt|missing|problem|bad_value)\(()|refuse\(((?:\s*[\w:]+\s*,)?)|report_twice\((\s*[\w.>-]+\s*,))")
 LITERAL = re.compile(r'"((?:\\.|[^"\\])*)"')
 SLUG = re.compile(r"[a-z0-9]+(?:-[a-z0-9]+)+")
 MEMBER = re.compile(r'\.slug\s*=\s*"([^"]+)"')

@@ -13,6 +13,7 @@
 #include "catalog/catalog.h"
 #include "checks/probes/host.h"
 #include "checks/testbed/adapt.h"
+#include "network/filters.h"
 #include "network/ports.h"
 
 namespace kiln::checks {
@@ -266,7 +267,7 @@ void ChangedPaths::add_rows_by_address(const Network& one, const Network& other,
   for (const Translation& translation : one.translations()) {
     if (!with_other_backends.contains(translation.row->uuid)) continue;
     changed.erase(translation.row->uuid);
-    by_address_.insert(translation.datapaths.begin(), translation.datapaths.end());
+    by_address_.insert(translation.datapaths().begin(), translation.datapaths().end());
     add_address(translation.outer.ip);
     for (const Via& inner : translation.inner)
       if (!has_same_backend(other, translation, inner)) add_address(inner.ip);
@@ -279,7 +280,7 @@ void ChangedPaths::add_monitors(const Network& one, const Network& other, std::s
   const network::Model& model = one.model();
   for (const Translation& vip : one.translations()) {
     const auto is_applied_alike = [&](const Translation* same) {
-      return same->row->uuid == vip.row->uuid && same->datapaths == vip.datapaths;
+      return same->row->uuid == vip.row->uuid && same->datapaths() == vip.datapaths();
     };
     if (vip.is_nat() || (!changed.contains(vip.row->uuid) &&
                          std::ranges::any_of(other.translations_of(vip.outer.ip), is_applied_alike)))

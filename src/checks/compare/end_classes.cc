@@ -32,7 +32,7 @@ void add_changed_backends(const Versions<const Network*>& networks, const std::v
       for (const Via& inner : network.translated_from(translation.outer, translation.protocol)) {
         std::set<std::string> routers;
         for (const Uuid& uuid :
-             network.owners(inner.ip).size() > 1 ? translation.datapaths : std::set<Uuid>())
+             network.owners(inner.ip).size() > 1 ? translation.datapaths() : std::set<Uuid>())
           if (network.table("Logical_Router").contains(uuid))
             routers.insert(network.name_of("Logical_Router", uuid).name);
         for (auto [at, last] = by_address.equal_range(inner.ip); at != last; ++at)

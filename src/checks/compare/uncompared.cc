@@ -22,7 +22,7 @@ constexpr const char* kOtherPackets =
 
 std::string content_of(const Rule& rule, const Network& network) {
   const ovsdb::Row& row = network.table(rule.table).at(rule.uuid);
-  return fmt::format("{} {} {} {} {} {}", rule.pipeline, rule.jumps_to, rule.tier, rule.priority,
+  return fmt::format("{} {} {} {} {} {}", rule.pipeline, rule.jumps_to, rule.rank.tier, rule.rank.priority,
                      text_in(row, "action"), text_in(row, "match"));
 }
 

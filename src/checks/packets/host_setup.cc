@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "base/address_pool.h"
-#include "base/number.h"
 #include "catalog/catalog.h"
 #include "checks/packets/setup_messages.h"
 
@@ -44,7 +43,8 @@ void add_dhcp_probes(const Port& port, std::vector<Probe>& probes) {
 /// A host that DHCP does not configure is taken to use the resolvers of its switch, or else its gateway.
 std::optional<Ip> resolver_of(const Port& port, const Network& network) {
   const network::Row& row = row_of_port(port, network);
-  if (const std::optional<Ip> offered = name_server_of(network.model(), row);
+  if (const std::optional<Ip> offered =
+          network::SwitchHosts(network.model(), *row.parent).learned_resolver(row);
       offered || row.is_set("dhcpv4-options"))
     return offered;
   if (const RowSpec* on = row.parent->spec(); on != nullptr && !on->texts("dns-servers").empty())
@@ -55,13 +55,13 @@ std::optional<Ip> resolver_of(const Port& port, const Network& network) {
   return std::nullopt;
 }
 
-/// The value of a DHCP option in the configuration, which the live rows may have lost.
-std::string configured_option(const Port& port, const char* option, const Network& network) {
+/// The DHCP options in the configuration, which the live rows may have lost.
+network::Offer configured_offer(const Port& port, const Network& network) {
   const RowSpec* const spec = row_of_port(port, network).spec();
   const RowSpec* const dhcp =
       spec == nullptr ? nullptr
                       : network.desired().find(catalog::dhcp_options(), spec->text("dhcpv4-options"));
-  return dhcp == nullptr ? "" : network::Row(*dhcp).option(option);
+  return dhcp == nullptr ? network::Offer() : network::dhcp_offer(*dhcp);
 }
 
 std::string flaw_of_gateway(const Offer& offer, const Port& port, const Ip& address,
@@ -71,7 +71,7 @@ std::string flaw_of_gateway(const Offer& offer, const Port& port, const Ip& addr
   const bool has_router = std::ranges::any_of(routers, [&](const RouterLink& link) {
     return std::ranges::any_of(link.networks, [&](const Prefix& own) { return own.contains(address); });
   });
-  const bool has_configured = !configured_option(port, "router", network).empty();
+  const bool has_configured = configured_offer(port, network).router.has_value();
   if (!offer.gateway) return has_router || has_configured ? "the offer has no default gateway" : "";
   // A subnet without a router offers no working gateway, and needs none.
   if (routers.empty() || forwarding.is_answered(port.on, *offer.gateway)) return "";
@@ -96,9 +96,8 @@ std::string flaw_of_offer(const Offer& offer, const Probe& probe, const Forwardi
                          : "the answer has no address";
   }
   if (probe.exchange == Exchange::dhcpv6) return "";
-  const std::optional<int> mtu = probe.exchange == Exchange::dhcp
-                                     ? number_in<int>(configured_option(port, "mtu", network))
-                                     : std::nullopt;
+  const std::optional<int> mtu =
+      probe.exchange == Exchange::dhcp ? configured_offer(port, network).mtu : std::nullopt;
   if (mtu && offer.mtu != mtu)
     return offer.mtu ? fmt::format("it is offered the MTU {}, not {}", *offer.mtu, *mtu)
                      : "the offer has no MTU";

@@ -12,7 +12,7 @@
 #include "checks/paths/dns_responder.h"
 #include "checks/paths/uncertain_replies.h"
 #include "checks/testbed/adapt.h"
-#include "config/sugar/subnet_options.h"
+#include "network/host_settings.h"
 #include "ovsdb/deadline.h"
 
 namespace kiln::checks {
@@ -199,7 +199,7 @@ bool Hosts::exceeds_mtu(const std::string& interface, const Ip& own, int size, A
   const Port& host = port->second;
   const std::optional<int> mtu =
       host.address(own).value_or(host.addresses.empty() ? HostAddress{} : host.addresses.front()).mtu;
-  if (!mtu && size > config::kOverlayMtu)
+  if (!mtu && size > network::kOverlayMtu)
     end_with(attempt, true,
              fmt::format(
                  "nothing gives {} an MTU, so only the underlay decides whether {} bytes fit into a tunnel",

@@ -24,6 +24,7 @@
 #include "checks/paths/first_hop.h"
 #include "checks/paths/network.h"
 #include "checks/testbed/adapt.h"
+#include "network/filters.h"
 #include "network/ports.h"
 #include "ovsdb/operation.h"
 
@@ -127,7 +128,7 @@ std::pair<std::string, bool> effect_of(const std::string& table, const ovsdb::Ro
   if (table == "ACL")
     return {fmt::format("{}, {}, priority {}: {}", action, text_in(row, "direction"), priority,
                         text_in(row, "match")),
-            action == "drop" || action == "reject"};
+            network::is_drop(action)};
   if (table == "Logical_Router_Policy")
     return {fmt::format("{}, priority {}: {}", action, priority, text_in(row, "match")), action == "drop"};
   if (table == "Logical_Router_Static_Route")

@@ -38,11 +38,11 @@ Forwarding::Forwarding(const Rules& rules) : rules_(rules) {
     for (const Ip& ip : ips_of(port)) port_addresses_.emplace(port.parent, ip);
   for (const network::Row& router : model.all(catalog::logical_router()))
     for (const auto& [external, rule] : model.nat_of(router))
-      if (const auto inner = Prefix::parse(rule->text("logical-ip")); inner && rule->text("type") != "dnat")
-        source_nat_.emplace(&router, SourceNat{rule, *inner, external});
+      if (const auto nat = read_nat(*rule); nat && nat->is_outbound)
+        source_nat_.emplace(&router, SourceNat{rule, nat->internal, external});
 }
 
-const RoutingTable& Forwarding::routing_table(const network::Row& router) const {
+const network::RoutingTable& Forwarding::routing_table(const network::Row& router) const {
   return routing_tables_.try_emplace(&router, network().model(), router).first->second;
 }
 
@@ -117,10 +117,10 @@ bool Forwarding::has_inner_backend(const Ip& vip, const Ip& backend) const {
   };
   std::vector<const Translation*> translations = network().translations_to(backend);
   std::erase_if(translations,
-                [&](const Translation* each) { return each->outer.ip != vip || each->datapaths.empty(); });
+                [&](const Translation* each) { return each->outer.ip != vip || each->datapaths().empty(); });
   return known->second =
              !translations.empty() && std::ranges::all_of(translations, [&](const Translation* each) {
-               return std::ranges::any_of(each->datapaths, reaches_port);
+               return std::ranges::any_of(each->datapaths(), reaches_port);
              });
 }
 
@@ -150,10 +150,10 @@ bool Forwarding::exposes(const Localnet& localnet, const RouterLink& link, const
   const network::Row& router = *link.row->parent;
   if (!network().is_address_of_router(link.router, destination) || destination.is_private()) {
     const auto hides = [&](const auto& entry) {
-      const std::optional<Prefix> inner = Prefix::parse(entry.second->text("logical-ip"));
-      return entry.second->text("type") == "snat" && inner && inner->contains(destination);
+      const std::optional<network::NatRule> nat = read_nat(*entry.second);
+      return nat && !nat->is_inbound && nat->internal.contains(destination);
     };
-    const auto leads_inside = [&](const RoutingTable::Entry* entry) {
+    const auto leads_inside = [&](const network::RoutingTable::Entry* entry) {
       const auto out = links_.find(entry->port);
       return entry->port != nullptr && entry->port != link.row &&
              (out == links_.end() || entry->prefix.length > 0);
@@ -221,7 +221,7 @@ bool Forwarding::may_translate_to_outside(const Ip& ip) const {
   const auto [known, is_new] = translates_to_outside_.try_emplace(ip);
   if (!is_new) return known->second;
   for (const Translation* const translation : network().translations_to(ip))
-    for (const Uuid& datapath : translation->datapaths) {
+    for (const Uuid& datapath : translation->datapaths()) {
       const std::optional<End> host = host_at(datapath, ip.v6, network());
       if (!host || !is_inside_for(*host, ip)) return known->second = true;
     }

@@ -12,9 +12,9 @@
 
 #include "checks/paths/first_hop.h"
 #include "checks/paths/network.h"
-#include "checks/paths/routing_table.h"
 #include "checks/paths/rules.h"
 #include "checks/probes/probe.h"
+#include "network/routing_table.h"
 
 /// Follows a probe through the rows, without packets. Wherever OVN may go more than one way, it takes them
 /// all. It never gives a verdict: it tells which ports and rules matter for a probe, how many attempts cover
@@ -96,7 +96,7 @@ class Forwarding {
   const Rules& rules() const { return rules_; }
   const Network& network() const { return rules_.network(); }
 
-  const RoutingTable& routing_table(const network::Row& router) const;
+  const network::RoutingTable& routing_table(const network::Row& router) const;
 
   /// One for each of first_hops().
   std::vector<Course> follow(const Probe& probe, Packets packets = Packets::of_probe) const;
@@ -136,7 +136,7 @@ class Forwarding {
   std::map<const network::Row*, const RouterLink*> links_;       ///< by router port
   std::multimap<const network::Row*, SourceNat> source_nat_;     ///< by router
   std::set<std::pair<const network::Row*, Ip>> port_addresses_;  ///< of each router
-  mutable std::map<const network::Row*, RoutingTable> routing_tables_;
+  mutable std::map<const network::Row*, network::RoutingTable> routing_tables_;
   mutable std::map<Ip, std::vector<FirstHop>> physical_routes_;
   mutable std::map<Ip, bool> translates_to_outside_;
   mutable std::map<std::pair<Ip, Ip>, bool> inner_backends_;

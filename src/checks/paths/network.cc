@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/address.h"
 #include "base/ip.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
@@ -25,9 +24,8 @@ namespace {
 
 using ovsdb::column;
 
-std::optional<Via> parse_via(const std::string& text) {
-  const std::optional<Endpoint> endpoint = Endpoint::parse(trim(text));
-  return endpoint ? std::optional(Via{*Ip::parse(endpoint->address.text), endpoint->port}) : std::nullopt;
+bool can_be_probed(const Translation& translation) {
+  return translation.protocol != Protocol::sctp;
 }
 
 }  // namespace
@@ -53,11 +51,14 @@ TextMap global_options(const ovsdb::Tables& tables) {
 }
 
 Network::Network(ovsdb::Tables tables, Desired desired)
-    : tables_(std::move(tables)), desired_(std::move(desired)), model_(rows::Overlay(tables_), &desired_) {
+    : tables_(std::move(tables)),
+      desired_(std::move(desired)),
+      model_(rows::Overlay(tables_), &desired_),
+      translations_(model_, can_be_probed) {
   for (const network::Row& port : model_.all(catalog::logical_switch_port()))
     if (!port.alias().empty()) ++aliases_[port.alias()];
   read_routers();
-  read_load_balancers();
+
   read_ports();
   index_addresses();
   index_physical_owners();
@@ -80,14 +81,12 @@ void Network::read_routers() {
     for (const Ip& ip : ips_of(port)) router_addresses_.emplace(port.parent->uuid, ip);
   }
   for (const network::Row& rule : model_.all(catalog::nat())) {
-    const auto outer = Ip::parse(rule.text("external-ip"));
-    const auto inner = Prefix::parse(rule.text("logical-ip"));
     if (const auto mac = parse_mac(rule.text("external-mac"))) router_macs_.insert(*mac);
-    if (outer) router_addresses_.emplace(rule.parent->uuid, *outer);
-    if (outer && inner && rule.text("type") != "snat")
-      translations_.push_back(
-          {.outer = {*outer}, .inner = {{inner->address}}, .row = &rule, .datapaths = {rule.parent->uuid}});
+    if (const auto nat = read_nat(rule)) router_addresses_.emplace(rule.parent->uuid, nat->external);
   }
+  for (const network::Row& router : model_.all(catalog::logical_router()))
+    for (const Translation& vip : vips_on(model_, router))
+      router_addresses_.emplace(router.uuid, vip.outer.ip);
   for (const auto& [uuid, row] : table("Logical_Router_Static_Route")) {
     const auto prefix = Prefix::parse(text_in(row, "ip_prefix"));
     const auto hop = Ip::parse(text_in(row, "nexthop"));
@@ -122,13 +121,13 @@ void Network::read_links(const network::Row& row, const std::map<Uuid, std::set<
         {physnet_of(*port), vlan_of(*port), outside_interface(physnet_of(*port)), as_port(*port)});
 }
 
-void Network::read_port(const network::Row& row, const WorkloadSpec* workload) {
+void Network::read_port(network::SwitchHosts& hosts, const network::Row& row, const WorkloadSpec* workload) {
   const Hop named = name_of("Logical_Switch_Port", row.uuid);
   Port& port = ports_[named.name] = {row.uuid, row.name(), named.name, row.parent->uuid, named.place.known()};
   port.is_enabled = row.flag("enabled");
   port.is_remote = row.text("type") == "remote";
   port.is_gateway = !is_host_port(row) && !port.is_remote;
-  configure_host(model_, row, workload, port);
+  configure_host(model_, hosts, row, workload, port);
   for (const network::Row* parent : virtual_parents(model_, row))
     port.parents.push_back(name_of("Logical_Switch_Port", parent->uuid).name);
 }
@@ -142,10 +141,11 @@ void Network::read_ports() {
   for (const auto& [name, workload] : desired_.workloads) workloads[workload.port] = &workload;
   for (const network::Row& row : model_.all(catalog::logical_switch())) {
     read_links(row, groups);
+    network::SwitchHosts hosts(model_, row);
     for (const network::Row& port : model_.children(row, catalog::logical_switch_port())) {
       const auto workload = port.marked_key().empty() ? workloads.end() : workloads.find(port.marked_key());
       if (has_simulated_host(port) && !protocol_ports_.contains(port.name()))
-        read_port(port, workload == workloads.end() ? nullptr : workload->second);
+        read_port(hosts, port, workload == workloads.end() ? nullptr : workload->second);
     }
   }
   for (auto& [label, port] : ports_) {
@@ -171,27 +171,6 @@ void Network::read_ports() {
     if (!each.localnets.empty()) physical_switches_.emplace_back(uuid, &each);
     if (!each.sharing.empty()) sharing_switches_.push_back(uuid);
   }
-}
-
-void Network::read_load_balancers() {
-  std::map<const network::Row*, std::set<Uuid>> holders;
-  for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_router()})
-    for (const network::Row& holder : model_.all(*kind))
-      for (const network::Row* balancer : model_.load_balancers_of(holder))
-        holders[balancer].insert(holder.uuid);
-  for (const network::Row& row : model_.all(catalog::load_balancer()))
-    for (const auto& [vip, backends] : row.map("vips")) {
-      const std::optional<Via> outer = parse_via(vip);
-      if (!outer) continue;
-      own_addresses_.insert(outer->ip);
-      for (const Uuid& holder : holders[&row])
-        if (table("Logical_Router").contains(holder)) router_addresses_.emplace(holder, outer->ip);
-      if (outer->port != 0 && row.text("protocol") == "sctp") continue;
-      Translation& added = translations_.emplace_back(Translation{
-          *outer, row.text("protocol") == "udp" ? Protocol::udp : Protocol::tcp, {}, &row, holders[&row]});
-      for (const std::string& backend : split(backends, ','))
-        if (const auto inner = parse_via(backend)) added.inner.push_back(*inner);
-    }
 }
 
 void Network::index_physical_owners() {
@@ -238,10 +217,8 @@ void Network::index_addresses() {
           entry.prefix == Prefix::of(ip) && !holders(port.on, ip).empty())
         own_addresses_.insert(ip);
   for (const Prefix& subnet : inner_subnets_) inner_lengths_.insert(subnet.length);
-  for (std::size_t at = 0; at < translations_.size(); ++at) {
-    by_outer_.emplace(translations_[at].outer.ip, at);
-    for (const Via& inner : translations_[at].inner) by_inner_.emplace(inner.ip, at);
-  }
+  for (const Translation& translation : model_.translations().all())
+    own_addresses_.insert(translation.outer.ip);
 }
 
 const std::set<Uuid>& Network::unmanaged_ports(const Selector& selector) const {
@@ -330,23 +307,11 @@ bool Network::outside_answers(const std::string& interface, int vlan, const Ip& 
   return !is_translated(ip) && !is_router && std::ranges::none_of(physical_owners(ip), is_here);
 }
 
-std::vector<const Translation*> Network::translations_of(const Ip& ip) const {
-  std::vector<const Translation*> found;
-  for (auto [at, end] = by_outer_.equal_range(ip); at != end; ++at)
-    found.push_back(&translations_[at->second]);
-  return found;
-}
-
 std::vector<const Translation*> Network::translations_of(const Ip& ip, const Service& service) const {
   std::vector<const Translation*> found = translations_of(ip);
-  std::erase_if(found, [&](const Translation* translation) { return !translation->covers(service); });
-  return found;
-}
-
-std::vector<const Translation*> Network::translations_to(const Ip& ip) const {
-  std::vector<const Translation*> found;
-  for (auto [at, end] = by_inner_.equal_range(ip); at != end; ++at)
-    found.push_back(&translations_[at->second]);
+  std::erase_if(found, [&](const Translation* translation) {
+    return !translation->covers(service.protocol, service.port);
+  });
   return found;
 }
 

@@ -52,19 +52,7 @@ struct Switch {
   const Port* unsecured = nullptr;        ///< one of those without port security
 };
 
-/// An address that OVN translates for incoming connections: of a DNAT rule, or a load balancer's VIP.
-struct Translation {
-  Via outer;  ///< port 0 means all ports and protocols
-  Protocol protocol = Protocol::tcp;
-  std::vector<Via> inner = {};
-  const network::Row* row = nullptr;  ///< the NAT rule or load balancer
-  std::set<Uuid> datapaths = {};      ///< the switches and routers that apply it
-
-  bool is_nat() const { return row->parent != nullptr; }
-  bool covers(const Service& service) const {
-    return outer.port == 0 || (protocol == service.protocol && outer.port == service.port);
-  }
-};
+using network::Translation;
 
 /// A static route, or a policy that reroutes.
 struct Route {
@@ -91,7 +79,8 @@ class Network {
   const std::map<Uuid, Switch>& switches() const { return switches_; }
   /// The switches that have a way to the outside.
   const std::vector<std::pair<Uuid, const Switch*>>& physical_switches() const { return physical_switches_; }
-  const std::vector<Translation>& translations() const { return translations_; }
+  /// Without the VIPs of SCTP, which no probe uses.
+  const std::vector<Translation>& translations() const { return translations_.all(); }
   const std::vector<Route>& routes() const { return routes_; }
   /// The subnets of the switches that have no localnet port, and of the links that kiln generates between
   /// routers.
@@ -116,7 +105,7 @@ class Network {
   bool is_address_of_router(const Uuid& router, const Ip& ip) const {
     return router_addresses_.contains({router, ip});
   }
-  bool is_translated(const Ip& ip) const { return by_outer_.contains(ip); }
+  bool is_translated(const Ip& ip) const { return !translations_.from(ip).empty(); }
   /// True if the switches are one broadcast domain.
   bool share_link(const Uuid& one, const Uuid& other) const;
   /// True if a host on this interface and VLAN answers ARP and neighbour discovery for the address.
@@ -126,9 +115,9 @@ class Network {
   /// The translations of connections to this address and service.
   std::vector<const Translation*> translations_of(const Ip& ip, const Service& service) const;
   /// The same for all services.
-  std::vector<const Translation*> translations_of(const Ip& ip) const;
+  std::vector<const Translation*> translations_of(const Ip& ip) const { return translations_.from(ip); }
   /// The translations that can lead to this address.
-  std::vector<const Translation*> translations_to(const Ip& ip) const;
+  std::vector<const Translation*> translations_to(const Ip& ip) const { return translations_.to(ip); }
   /// Every address and port that NAT or load balancers lead to from this one, in any number of steps.
   std::vector<Via> translated_from(const Via& outer, Protocol protocol) const;
   /// True if the address belongs to no row and to no inner subnet.
@@ -149,9 +138,9 @@ class Network {
  private:
   void read_routers();
 
-  void read_port(const network::Row& row, const WorkloadSpec* workload);
+  void read_port(network::SwitchHosts& hosts, const network::Row& row, const WorkloadSpec* workload);
   void read_links(const network::Row& row, const std::map<Uuid, std::set<std::string>>& groups);
-  void read_load_balancers();
+
   void read_ports();
   void index_physical_owners();
   void index_addresses();
@@ -160,11 +149,12 @@ class Network {
   ovsdb::Tables tables_;
   Desired desired_;
   network::Model model_;
+  network::Translations translations_;
   std::map<std::string, Port> ports_;
   std::map<Uuid, Switch> switches_;
   std::vector<std::pair<Uuid, const Switch*>> physical_switches_;
   std::vector<Uuid> sharing_switches_;
-  std::vector<Translation> translations_;
+
   std::vector<Route> routes_;
   std::set<Prefix> inner_subnets_;
   std::set<int> inner_lengths_;
@@ -178,8 +168,6 @@ class Network {
   mutable std::map<std::pair<Selector::Kind, std::string>, std::set<Uuid>> selected_;
   std::map<std::pair<Selector::Kind, std::string>, std::vector<const Port*>> members_;
   std::multimap<Ip, const Port*> owners_;
-  std::multimap<Ip, std::size_t> by_outer_;
-  std::multimap<Ip, std::size_t> by_inner_;
 };
 
 /// The value of a key in `options`, or "".

@@ -56,7 +56,7 @@ std::string rows_on(const Uuid& datapath, const Course& course, const Network& n
     if (row->parent != nullptr) return row->parent->uuid == datapath;
     return std::ranges::any_of(course.destinations, [&](const Via& via) {
       return std::ranges::any_of(network.translations_of(via.ip), [&](const Translation* translation) {
-        return translation->row == row && translation->datapaths.contains(datapath);
+        return translation->row == row && translation->datapaths().contains(datapath);
       });
     });
   };
@@ -86,7 +86,7 @@ std::string backends_on(const Uuid& datapath, const Course& course, const Networ
   std::string rows;
   const auto add = [&](const Via& end) {
     for (const Translation* const vip : network.translations_to(end.ip))
-      if (!vip->is_nat() && vip->datapaths.contains(datapath) &&
+      if (!vip->is_nat() && vip->datapaths().contains(datapath) &&
           (std::ranges::count(vip->inner, end) > 0 || std::ranges::count(vip->inner, Via{end.ip}) > 0))
         rows += vip->row->uuid.text();
   };

@@ -22,8 +22,8 @@ namespace {
 using ovsdb::column;
 
 Rule::Effect effect_of_action(const std::string& action) {
-  if (action == "drop" || action == "reject") return Rule::Effect::drops;
-  return action.starts_with("allow") ? Rule::Effect::allows : Rule::Effect::other;
+  if (network::is_drop(action)) return Rule::Effect::drops;
+  return network::is_allow(action) ? Rule::Effect::allows : Rule::Effect::other;
 }
 
 bool tests_service(const match::Leaf& leaf) {
@@ -91,16 +91,15 @@ Rules::Rules(const Network& network) : network_(network), matcher_(network) {
     for (const auto& [uuid, row] : network.table(table)) {
       match::Parsed parsed = match::parse(text_in(row, "match"));
       if (!parsed.expression) continue;
-      Rule& rule = rules_[uuid] = {table,
-                                   uuid,
-                                   std::move(*parsed.expression),
-                                   effect_of_action(text_in(row, "action")),
-                                   column(row, "priority").as_integer().value_or(0),
-                                   column(row, "tier").as_integer().value_or(0)};
+      Rule& rule = rules_[uuid] = {table, uuid, std::move(*parsed.expression),
+                                   effect_of_action(text_in(row, "action"))};
       rule.leaves = match::leaves(rule.match);
-      if (rule.table == "ACL") rule.pipeline = text_in(row, "direction");
-      if (rule.pipeline == "from-lport" && option_in(row, "apply-after-lb") == "true")
-        rule.pipeline += " after-lb";
+      rule.rank.priority = column(row, "priority").as_integer().value_or(0);
+      if (rule.table == "ACL") {
+        rule.rank = network::rank_of({catalog::acl(), row});
+        rule.pipeline = text_in(row, "direction") +
+                        (rule.rank.stage == network::Stage::from_port_after_lb ? " after-lb" : "");
+      }
       if (rule.table == "Logical_Router_Policy") rule.pipeline = kPolicyPipeline + text_in(row, "chain");
       if (text_in(row, "action") == "jump") rule.jumps_to = kPolicyPipeline + text_in(row, "jump_chain");
       for (const char* const name : {"nexthop", "nexthops"})
@@ -130,7 +129,7 @@ Rules::Rules(const Network& network) : network_(network), matcher_(network) {
   for (auto& [datapath, pipelines] : pipelines_)
     for (auto& [name, rules] : pipelines)
       std::ranges::stable_sort(rules, {}, [](const Rule* rule) {
-        return std::tuple(rule->tier, -rule->priority, rule->effect == Rule::Effect::drops);
+        return std::tuple(rule->rank.order(), rule->effect == Rule::Effect::drops);
       });
   mark_jumps_to_other_routers();
 }
@@ -178,12 +177,12 @@ const Rule* Rules::certain_drop(const Uuid& datapath, const std::string& pipelin
   if (rules == pipelines.end()) return nullptr;
   std::int64_t passed_tier = -1;
   for (const Rule* const rule : rules->second) {
-    if (rule->tier == passed_tier || !matcher_.may_match(rule->match, packet)) continue;
+    if (rule->rank.tier == passed_tier || !matcher_.may_match(rule->match, packet)) continue;
     const bool is_certain = matcher_.must_match(rule->match, packet);
     if (rule->effect == Rule::Effect::drops && is_certain && !rule->may_be_ignored()) return rule;
     if (rule->effect == Rule::Effect::drops) continue;
     if (rule->effect == Rule::Effect::allows || rule->table != "ACL" || !is_certain) return nullptr;
-    passed_tier = rule->tier;
+    passed_tier = rule->rank.tier;
   }
   return nullptr;
 }

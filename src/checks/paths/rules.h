@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
@@ -11,6 +10,7 @@
 #include "checks/paths/network.h"
 #include "checks/probes/probe.h"
 #include "match/expression.h"
+#include "network/filters.h"
 
 namespace kiln::checks {
 
@@ -24,8 +24,7 @@ struct Rule {
   Uuid uuid;
   match::Expression match;
   Effect effect = Effect::other;
-  std::int64_t priority = 0;
-  std::int64_t tier = 0;
+  network::Rank rank = {};    ///< only an ACL has a stage and a tier
   std::string pipeline = {};  ///< Equal for the rules that OVN evaluates by tier, and then by priority.
   std::vector<Uuid> datapaths = {};  ///< the switches or the router that it is applied on; sorted
   std::vector<Ip> next_hops = {};    ///< of a policy that reroutes
@@ -44,7 +43,7 @@ struct Rule {
   /// OVN lets all packets pass a router's policies at priority 0, and may apply that flow instead.
   bool may_be_ignored() const {
     return jumps_to_other_router ||
-           (pipeline.starts_with(kPolicyPipeline) && priority == 0 && effect != Effect::allows);
+           (pipeline.starts_with(kPolicyPipeline) && rank.priority == 0 && effect != Effect::allows);
   }
   bool is_to_port() const { return pipeline == "to-lport"; }
 };

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "catalog/catalog.h"
-#include "network/hairpin.h"
+#include "network/translations.h"
 
 namespace kiln::checks {
 namespace {
@@ -22,8 +22,8 @@ bool leads_to_target(const Translation& translation, const Frame& request) {
 /// The VIP whose hairpin arrives like this request, or null.
 const Translation* hairpin_like(const Frame& request, const Port& target, const Network& network) {
   for (const Translation* const vip : network.translations_to(request.destination))
-    if (vip->datapaths.contains(target.on) && leads_to_target(*vip, request) &&
-        network::hairpin_source(*vip->row, vip->outer.ip) == request.source)
+    if (vip->datapaths().contains(target.on) && leads_to_target(*vip, request) &&
+        vip->hairpin_source() == request.source)
       return vip;
   return nullptr;
 }
@@ -46,11 +46,11 @@ std::string policy_between(const Leg& one, const Leg& other, const Uuid& router,
   for (const auto& [chain, policies] : rules.pipelines_of(router)) {
     std::int64_t least_priority = 0;
     for (const Rule* const policy : policies) {
-      if (policy->priority < least_priority) break;
+      if (policy->rank.priority < least_priority) break;
       if (!rules.may_apply(*policy, one) && !rules.may_apply(*policy, other)) continue;
       if (rules.matcher().must_match(policy->match, one.packet) &&
           rules.matcher().must_match(policy->match, other.packet))
-        least_priority = policy->priority;
+        least_priority = policy->rank.priority;
       may_divert = may_divert || policy->effect != Rule::Effect::allows;
       if (differing == nullptr &&
           (rules.may_apply_only(*policy, one, other) || rules.may_apply_only(*policy, other, one)))
@@ -61,10 +61,10 @@ std::string policy_between(const Leg& one, const Leg& other, const Uuid& router,
 }
 
 /// Names a source route that may win for only one form of the reply, or returns "".
-std::string route_between(const Ip& outer, const Frame& request, const RoutingTable& table,
+std::string route_between(const Ip& outer, const Frame& request, const network::RoutingTable& table,
                           const Network& network) {
-  const std::vector<const RoutingTable::Entry*> best = table.lookup(request.source, {}, "").front();
-  for (const RoutingTable::Entry& entry : table.entries())
+  const std::vector<const network::RoutingTable::Entry*> best = table.lookup(request.source, {}, "").front();
+  for (const network::RoutingTable::Entry& entry : table.entries())
     if (entry.is_by_source && entry.prefix.contains(outer) != entry.prefix.contains(request.destination) &&
         (best.empty() || entry.prefix.length > best.front()->prefix.length))
       return network.title_of(*entry.row);
@@ -104,10 +104,10 @@ std::string reply_depends_on_chassis(const Probe& probe, const Frame& request, c
     if (!leads_to_target(*translation, request) ||
         std::ranges::count(servers, translation->outer.ip.value) == 0)
       continue;
-    for (const Uuid& uuid : translation->datapaths) {
+    for (const Uuid& uuid : translation->datapaths()) {
       const network::Row* const router = network.model().find(catalog::logical_router(), uuid);
       const auto vip = std::ranges::find_if(
-          vips, [&](const Translation* each) { return !each->is_nat() && each->datapaths.contains(uuid); });
+          vips, [&](const Translation* each) { return !each->is_nat() && each->datapaths().contains(uuid); });
       if (router == nullptr || !router->option("chassis").empty() || vip == vips.end()) continue;
       std::string row =
           policy_between(reply_from({request.destination}, reply, request),

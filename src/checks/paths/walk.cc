@@ -6,8 +6,8 @@
 #include "checks/paths/forwarding.h"
 #include "match/fields.h"
 #include "network/gateways.h"
-#include "network/hairpin.h"
 #include "network/ports.h"
+#include "network/translations.h"
 
 // Follows a request and its reply from one first hop.
 
@@ -197,7 +197,7 @@ class Forwarding::Walk {
   void translate(const Uuid& datapath, const State& state, const Visit& visit) {
     if (is_reply_) return;
     for (const Translation* const translation : translations_for(state)) {
-      if (!translation->datapaths.contains(datapath)) continue;
+      if (!translation->datapaths().contains(datapath)) continue;
       note(translation->row, state);
       translations_.insert(translation);
       for (const Via& inner : translation->inner) {
@@ -225,7 +225,7 @@ class Forwarding::Walk {
       if (!inport.address(translated.destination.ip) || inport.label.empty())
         return switch_frame(inport, next, translated);
       State hairpin = translated;
-      hairpin.add_source(network::hairpin_source(*translation.row, translation.outer.ip));
+      hairpin.add_source(translation.hairpin_source());
       deliver(inport, inport, hairpin);
       if (!inport.is_assigned(translated.destination.ip)) switch_frame(inport, next, translated);
     });
@@ -369,12 +369,12 @@ class Forwarding::Walk {
     const auto is_translated_by_switch = [&](const Translation* vip) {
       return state.destination == probe_.destination() &&
              std::ranges::any_of(vips, [&](const Translation* same) {
-               return same->datapaths.contains(course_.hop.on) &&
-                      same->covers({vip->protocol, vip->outer.port});
+               return same->datapaths().contains(course_.hop.on) &&
+                      same->covers(vip->protocol, vip->outer.port);
              });
     };
     const auto vip = std::ranges::find_if(vips, [&](const Translation* each) {
-      return !each->is_nat() && each->datapaths.contains(router.uuid) && !is_translated_by_switch(each);
+      return !each->is_nat() && each->datapaths().contains(router.uuid) && !is_translated_by_switch(each);
     });
     if (vip == vips.end() || !is_distributed(*inport)) return;
     course_.gateway_balancer = (*vip)->row;
@@ -401,7 +401,7 @@ class Forwarding::Walk {
   void follow_added_routes(const network::Row& router, const State& state) {
     for (const Translation* const translation : translations_for(state))
       for (const Uuid& datapath :
-           translation->row->option("add_route") == "true" ? translation->datapaths : std::set<Uuid>())
+           translation->row->option("add_route") == "true" ? translation->datapaths() : std::set<Uuid>())
         if (const network::Row* other = model_.find(catalog::logical_router(), datapath);
             other != nullptr && other != &router)
           enter_router(*other, nullptr, state);
@@ -427,7 +427,7 @@ class Forwarding::Walk {
 
   void route(const network::Row& router, const network::Row* inport, State state) {
     if (!may_continue(state)) return;
-    const RoutingTable& table = forwarding_.routing_table(router);
+    const network::RoutingTable& table = forwarding_.routing_table(router);
     const Port named{.uuid = {}, .name = inport == nullptr ? "" : inport->name(), .label = {}, .on = {}};
     filter(router.uuid, kPolicyPipeline, inport == nullptr ? nullptr : &named, nullptr, state);
     const auto groups = table.lookup(state.destination.ip, {state.sources.data(), state.sources.size()},
@@ -442,8 +442,8 @@ class Forwarding::Walk {
                                       packet_of(state, inport == nullptr ? nullptr : &named, nullptr)))
           reroutes.push_back(policy);
       }
-    for (const std::vector<const RoutingTable::Entry*>& group : groups)
-      for (const RoutingTable::Entry* const entry : group) {
+    for (const std::vector<const network::RoutingTable::Entry*>& group : groups)
+      for (const network::RoutingTable::Entry* const entry : group) {
         note(entry->row, state);
         state.route = entry->row == nullptr ? Uuid() : entry->row->uuid;
         if (entry->port == nullptr) end_at({router.uuid, state.route}, state);

@@ -22,8 +22,8 @@
 #include "checks/probes/columns.h"
 #include "match/expression.h"
 #include "match/parse.h"
-#include "network/hairpin.h"
 #include "network/ports.h"
+#include "network/translations.h"
 #include "ovsdb/value.h"
 
 namespace kiln::checks {
@@ -59,8 +59,7 @@ std::optional<Number> first_in_cube(const Pattern& cube, Number least, int width
 std::set<Ip> hairpin_sources(const Network& network) {
   std::set<Ip> sources;
   for (const Translation& vip : network.translations())
-    if (const Ip source = network::hairpin_source(*vip.row, vip.outer.ip); source != vip.outer.ip)
-      sources.insert(source);
+    if (const Ip source = vip.hairpin_source(); source != vip.outer.ip) sources.insert(source);
   return sources;
 }
 

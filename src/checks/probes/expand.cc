@@ -313,7 +313,9 @@ class ConnectionProbes {
       const std::vector<const Translation*> named = translations_named_by(Selector::parse(text), network_);
       for (const ServiceClass& service : services_)
         if (!named.empty() && !to.ends.empty() && (traffic_.expects_allow() || service.size == 1) &&
-            std::ranges::none_of(named, [&](const Translation* one) { return one->covers(service.sample); }))
+            std::ranges::none_of(named, [&](const Translation* one) {
+              return one->covers(service.sample.protocol, service.sample.port);
+            }))
           (traffic_.expects_allow() ? expansion_.problems : expansion_.notes)
               .push_back('`' + text + "` has no VIP for " + service.sample.text());
     }

@@ -1,74 +1,17 @@
 #include "checks/probes/host.h"
 
 #include <algorithm>
-#include <bit>
 #include <cstddef>
-#include <cstdint>
-#include <utility>
-#include <variant>
 
 #include "base/address_pool.h"
-#include "base/number.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "config/sugar/subnet_options.h"
 #include "network/ports.h"
 
 namespace kiln::checks {
 namespace {
 
-constexpr int kEthernetMtu = 1500;
-
 using network::default_route_by;
-
-void configure_by_dhcp(const network::Row& dhcp, Port& port) {
-  std::optional<Prefix> subnet = Prefix::parse(dhcp.text("cidr"));
-  const auto leased = std::ranges::find_if(
-      port.addresses, [&](const HostAddress& one) { return subnet && subnet->contains(one.ip); });
-  if (!subnet || leased == port.addresses.end()) return;
-  const Prefix served = *subnet;
-  if (const auto mask = Ip::parse(dhcp.option("netmask")))
-    subnet = Prefix{leased->ip, std::popcount(static_cast<std::uint32_t>(mask->value))};
-  for (HostAddress& address : port.addresses) {
-    address.mtu = number_in<int>(dhcp.option("mtu"));
-    if (!served.contains(address.ip)) continue;
-    address.subnet = subnet->network();
-    address.routes = network::routes_from_dhcp(dhcp);
-  }
-}
-
-/// A host prefers the routers with the highest preference for each prefix (RFC 4191).
-void configure_by_advertisements(const std::vector<network::Link>& links,
-                                 std::vector<HostAddress>& addresses) {
-  std::vector<std::pair<int, HostRoute>> offered;
-  std::optional<int> mtu;
-  const auto rank = [](const std::string& word) {
-    return word.starts_with("HIGH") ? 2 : word.starts_with("LOW") ? 0 : 1;
-  };
-  for (const network::Link& link : links) {
-    const TextMap settings = link.router_port->map("ipv6-ra-configs");
-    const auto mac = parse_mac(link.router_port->text("mac"));
-    if (!settings.contains("address_mode") || !link.is_enabled() || !mac) continue;
-    const auto setting = [&](const char* key) { return link.router_port->entry("ipv6-ra-configs", key); };
-    const Ip gateway = link_local_of(*mac);
-    offered.emplace_back(rank(setting("router_preference")), default_route_by(gateway));
-    for (const std::string& entry : split(setting("route_info"), ','))
-      if (const auto prefix = Prefix::parse(entry.substr(entry.find('-') + 1)))
-        offered.push_back({rank(entry), {prefix->network(), gateway}});
-    if (const auto announced = number_in<int>(setting("mtu"))) mtu = announced;
-  }
-  std::vector<HostRoute> routes;
-  for (const auto& [preference, route] : offered)
-    if (std::ranges::none_of(offered, [&](const auto& other) {
-          return other.second.prefix == route.prefix && other.first > preference;
-        }))
-      routes.push_back(route);
-  for (HostAddress& address : addresses) {
-    if (!address.ip.v6 || routes.empty()) continue;
-    address.routes = routes;
-    if (mtu) address.mtu = mtu;
-  }
-}
 
 void configure_by_workload(const WorkloadSpec& workload, Port& port) {
   port.workload = workload.name;
@@ -128,7 +71,8 @@ void read_port_security(const network::Row& row, Port& port) {
 
 /// Adds the addresses of SLAAC, and the link-local ones of further MAC addresses, as far as port security
 /// lets them pass.
-void add_derived_addresses(const network::Row& row, const std::vector<network::Link>& links, Port& port) {
+void add_derived_addresses(network::SwitchHosts& hosts, const network::Row& row,
+                           const std::vector<network::Link>& links, Port& port) {
   if (!port.link_local) return;
   const auto names_no_address = [](const std::string& entry) { return addresses_in_option(entry).empty(); };
   const bool may_use_any = std::ranges::all_of(row.column("port_security").as_strings(), names_no_address);
@@ -138,9 +82,9 @@ void add_derived_addresses(const network::Row& row, const std::vector<network::L
     for (const Prefix& subnet : networks_of(*link.router_port))
       for (const Mac mac : port.macs)
         if (subnet.address.v6 && subnet.length == 64 && !port.is_assigned(eui64_address(subnet, mac)))
-          port.derived.push_back({eui64_address(subnet, mac), mac, subnet.network()});
+          port.derived.push_back(hosts.learned_address(row, eui64_address(subnet, mac), mac));
   }
-  configure_by_advertisements(links, port.derived);
+
   for (const Mac mac : port.macs)
     if (const Ip ip = link_local_of(mac); ip != port.link_local)
       port.derived.push_back({ip, mac, Prefix{ip, 64}.network(), std::vector<HostRoute>()});
@@ -148,18 +92,7 @@ void add_derived_addresses(const network::Row& row, const std::vector<network::L
     port.allowed.push_back({Prefix::of(address.ip), address.mac});
 }
 
-std::optional<int> mtu_of_switch(const network::Model& model, const network::Row& on) {
-  const RowSpec* const spec = on.spec();
-  if (spec != nullptr && !spec->texts("subnet").empty())
-    if (const std::optional<int> announced = config::announced_mtu(*spec)) return announced;
-  return model.localnets_of(on).empty() ? std::nullopt : std::optional(kEthernetMtu);
-}
-
 }  // namespace
-
-Ip link_local_of(Mac mac) {
-  return eui64_address({{true, Number{0xfe80} << 112}, 64}, mac);
-}
 
 bool Port::is_assigned(const Ip& ip) const {
   return std::ranges::find(addresses, ip, &HostAddress::ip) != addresses.end();
@@ -200,40 +133,14 @@ std::vector<const network::Row*> virtual_parents(const network::Model& model, co
   return parents;
 }
 
-void configure_host(const network::Model& model, const network::Row& row, const WorkloadSpec* workload,
-                    Port& port) {
-  for (const auto& [mac, ips] : addresses_of(row)) {
-    if (!mac) continue;
-    port.macs.insert(*mac);
-    for (const auto& [ip, length] : ips)
-      if (ip.is_unicast() && !port.is_assigned(ip)) port.addresses.push_back({ip, *mac});
-  }
-  if (const network::Row* dhcp = model.reference(row, "dhcpv4-options")) configure_by_dhcp(*dhcp, port);
-  const std::vector<network::Link>& links = model.links_of(*row.parent);
-  configure_by_advertisements(links, port.addresses);
-  std::vector<Prefix> subnets;
-  for (const network::Link& link : links)
-    std::ranges::copy(networks_of(*link.router_port), std::back_inserter(subnets));
-  if (const auto subnet = Prefix::parse(row.parent->entry("other-config", "subnet")))
-    subnets.push_back(*subnet);
-  for (HostAddress& address : port.addresses) {
-    for (const Prefix& subnet : subnets)
-      if (!address.subnet && subnet.contains(address.ip)) address.subnet = subnet.network();
-    if (!address.mtu) address.mtu = mtu_of_switch(model, *row.parent);
-  }
+void configure_host(const network::Model& model, network::SwitchHosts& hosts, const network::Row& row,
+                    const WorkloadSpec* workload, Port& port) {
+  for (const network::PortAddress& address : addresses_of(row))
+    if (address.mac) port.macs.insert(*address.mac);
+  port.addresses = hosts.learned_addresses(row);
   if (workload != nullptr) configure_by_workload(*workload, port);
   read_port_security(row, port);
-  add_derived_addresses(row, links, port);
-}
-
-std::optional<Ip> name_server_of(const network::Model& model, const network::Row& port) {
-  std::string offered;
-  for (const char* const key : {"dhcpv4-options", "dhcpv6-options"})
-    if (const network::Row* dhcp = model.reference(port, key)) offered += ' ' + dhcp->option("dns_server");
-  for (const network::Link& link : model.links_of(*port.parent))
-    offered += ' ' + link.router_port->entry("ipv6-ra-configs", "rdnss");
-  const std::vector<Prefix> servers = addresses_in_option(offered);
-  return servers.empty() ? std::nullopt : std::optional(servers.front().address);
+  add_derived_addresses(hosts, row, model.links_of(*row.parent), port);
 }
 
 }  // namespace kiln::checks

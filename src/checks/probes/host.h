@@ -16,19 +16,9 @@
 namespace kiln::checks {
 
 using network::addresses_in_option;
+using network::HostAddress;
 using network::HostRoute;
-
-/// An IP address of a host, with the settings that go with it.
-struct HostAddress {
-  Ip ip;
-  Mac mac = 0;
-  std::optional<Prefix> subnet = {};  ///< from its workload, its DHCP options, a router port or the switch
-  /// From its workload, DHCP or router advertisements. Nothing if the rows do not say, and the host can use
-  /// any router of its subnet.
-  std::optional<std::vector<HostRoute>> routes = {};
-  std::optional<int> mtu = {};
-  bool operator==(const HostAddress&) const = default;
-};
+using network::link_local_of;
 
 /// Addresses that a host may use besides its own.
 struct AllowedAddresses {
@@ -68,19 +58,13 @@ struct Port {
   }
 };
 
-/// The link-local address that Linux derives from a MAC address.
-Ip link_local_of(Mac mac);
-
 /// True for the ports that the sandbox gives a simulated host.
 bool has_simulated_host(const network::Row& port);
 /// The ports that can claim the addresses of a virtual port. Empty for any other port.
 std::vector<const network::Row*> virtual_parents(const network::Model& model, const network::Row& port);
 
 /// Sets the addresses of `port`, and all that goes with them. `workload` may be null.
-void configure_host(const network::Model& model, const network::Row& row, const WorkloadSpec* workload,
-                    Port& port);
-
-/// The resolver that the rows give a host, preferably one of IPv4.
-std::optional<Ip> name_server_of(const network::Model& model, const network::Row& port);
+void configure_host(const network::Model& model, network::SwitchHosts& hosts, const network::Row& row,
+                    const WorkloadSpec* workload, Port& port);
 
 }  // namespace kiln::checks

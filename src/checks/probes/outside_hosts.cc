@@ -51,7 +51,7 @@ std::optional<std::string> OutsideHosts::treatment(const Ip& ip, const End& host
   for (const Uuid& datapath : datapaths) {
     if (const network::Row* const router = network.model().find(catalog::logical_router(), datapath)) {
       if (network.is_address_of_router(datapath, ip)) return std::nullopt;
-      for (const RoutingTable::Entry& entry : forwarding_.routing_table(*router).entries()) {
+      for (const network::RoutingTable::Entry& entry : forwarding_.routing_table(*router).entries()) {
         const bool leads_there = entry.is_by_source || entry.prefix.contains(ip);
         if (leads_there && entry.port != nullptr && !entry.next_hop) return std::nullopt;
         text += leads_there ? 'r' : '-';
@@ -74,7 +74,7 @@ std::string OutsideHosts::signature_for_host(const Ip& ip, const End& host) cons
     datapaths.insert(course.datapaths.begin(), course.datapaths.end());
     for (const network::Row* row : course.rows) rows.insert(row->uuid);
     for (const Translation* const translation : forwarding_.network().translations_to(host.ip))
-      datapaths.insert(translation->datapaths.begin(), translation->datapaths.end());
+      datapaths.insert(translation->datapaths().begin(), translation->datapaths().end());
   }
   std::string text;
   for (const Uuid& row : rows) text.append(row.bytes.begin(), row.bytes.end());

@@ -37,7 +37,7 @@ Leg error_about(const Leg& large, bool v6) {
 Overlaps::Overlaps(const Forwarding& forwarding)
     : forwarding_(forwarding), rules_(forwarding.rules()), resolutions_(forwarding.network()) {
   for (const auto& [uuid, rule] : rules_.all()) {
-    if (!rule.pipeline.empty()) levels_[{rule.pipeline, rule.tier, rule.priority}].push_back(&rule);
+    if (!rule.pipeline.empty()) levels_[{rule.pipeline, rule.rank.tier, rule.rank.priority}].push_back(&rule);
     if (rule.may_be_ignored()) ignorable_.push_back(&rule);
   }
   std::erase_if(levels_, [](const auto& level) {
@@ -52,7 +52,8 @@ std::string Overlaps::describe(const Rule& one, const Rule& other, const char* v
   return fmt::format(
       "kiln cannot decide between {} and {}: both {} the {} at priority {}, and OVN may apply either; give "
       "them different priorities",
-      rules_.text(is_first ? one : other), rules_.text(is_first ? other : one), verb, packet, one.priority);
+      rules_.text(is_first ? one : other), rules_.text(is_first ? other : one), verb, packet,
+      one.rank.priority);
 }
 
 std::string Overlaps::conflict_in(const std::vector<const Rule*>& pipeline,
@@ -62,15 +63,16 @@ std::string Overlaps::conflict_in(const std::vector<const Rule*>& pipeline,
   const Rule* certain = nullptr;   // the first ACL of its tier that must match
   bool may_pass = false;           // to the next tier
   for (const Rule* const acl : pipeline) {
-    if (previous != nullptr && previous->tier != acl->tier) {
+    if (previous != nullptr && previous->rank.tier != acl->rank.tier) {
       if (certain != nullptr && !may_pass) break;
       previous = certain = nullptr;
       may_pass = false;
     }
-    if ((certain != nullptr && acl->priority < certain->priority) ||
+    if ((certain != nullptr && acl->rank.priority < certain->rank.priority) ||
         !matcher.may_match(acl->match, sent.packet))
       continue;
-    if (previous != nullptr && previous->priority == acl->priority && previous->effect != acl->effect)
+    if (previous != nullptr && previous->rank.priority == acl->rank.priority &&
+        previous->effect != acl->effect)
       return describe(*previous, *acl, "match", sent.is_request ? "ARP request" : "ARP reply");
     previous = acl;
     may_pass = may_pass || acl->effect == Rule::Effect::other;
@@ -128,7 +130,7 @@ const Rule* Overlaps::ignorable_on_way(const Probe& probe, const Outcome& outcom
 /// False if the policy is in a chain to which the packet cannot jump, or if a higher policy must allow it.
 bool Overlaps::may_reach(const Rule& policy, const Packet& packet) const {
   for (const Rule* const other : rules_.pipelines_of(policy.datapaths.front()).at(policy.pipeline))
-    if (other->priority > policy.priority && other->effect == Rule::Effect::allows &&
+    if (other->rank.priority > policy.rank.priority && other->effect == Rule::Effect::allows &&
         rules_.matcher().must_match(other->match, packet))
       return false;
   return policy.pipeline == kPolicyPipeline ||
@@ -141,7 +143,7 @@ bool Overlaps::may_reach(const Rule& policy, const Packet& packet) const {
 const Rule* Overlaps::ignorable_at(const AclHit& hit) const {
   const auto applied = rules_.all().find(hit.acl);
   const auto is_overruled = [&](const Rule& policy) {
-    return applied != rules_.all().end() && applied->second.priority > policy.priority;
+    return applied != rules_.all().end() && applied->second.rank.priority > policy.rank.priority;
   };
   for (const Rule* const policy : ignorable_)
     if (policy->is_on(hit.on) && !is_overruled(*policy) &&
@@ -186,7 +188,7 @@ std::string Overlaps::conflict_at(const AclHit& hit) const {
   const auto found = rules_.all().find(hit.acl);
   if (found == rules_.all().end()) return "";
   const Rule& applied = found->second;
-  const auto level = levels_.find({applied.pipeline, applied.tier, applied.priority});
+  const auto level = levels_.find({applied.pipeline, applied.rank.tier, applied.rank.priority});
   if (level == levels_.end()) return "";
   for (const Rule* const other : level->second)
     if (!other->acts_like(applied) && other->is_on(hit.on) &&

@@ -13,10 +13,6 @@
 
 namespace kiln::checks {
 
-std::string_view to_string(Protocol protocol) {
-  return protocol == Protocol::tcp ? "tcp" : protocol == Protocol::udp ? "udp" : "icmp";
-}
-
 std::string_view to_string(Verdict verdict) {
   switch (verdict) {
     case Verdict::allow:

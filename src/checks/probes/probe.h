@@ -10,13 +10,13 @@
 #include "base/diag.h"
 #include "base/ip.h"
 #include "base/uuid.h"
+#include "network/translations.h"
 
 /// A probe is one connection whose request and reply are sent as real packets.
 
 namespace kiln::checks {
 
-enum class Protocol { tcp, udp, icmp };
-std::string_view to_string(Protocol protocol);
+using network::Protocol;
 
 struct Service {
   Protocol protocol = Protocol::icmp;
@@ -42,11 +42,7 @@ struct End {
 };
 
 /// An address and port that NAT or a load balancer translates to the target.
-struct Via {
-  Ip ip;
-  int port = 0;
-  auto operator<=>(const Via&) const = default;
-};
+using Via = network::ServiceAddress;
 
 inline constexpr int kTcpSyn = 0x02, kTcpPush = 0x08, kTcpAck = 0x10;
 

@@ -1,15 +1,14 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <functional>
 #include <iterator>
-#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "base/ip.h"
@@ -18,24 +17,27 @@
 #include "base/uuid.h"
 #include "catalog/catalog.h"
 #include "cli/commands/commands.h"
-#include "cli/libvirt_xml.h"
-#include "cli/netavark.h"
+#include "cli/option_values.h"
+#include "cli/sandbox_target.h"
 #include "cli/session.h"
-#include "cli/vif_settings.h"
+#include "cli/version.h"
 #include "config/decoding/format.h"
 #include "config/load.h"
+#include "config/sugar/kept_addresses.h"
 #include "engine/engine.h"
+#include "guests/libvirt_xml.h"
+#include "guests/netavark.h"
+#include "guests/vdsm_hooks.h"
+#include "guests/vif_settings.h"
 #include "network/ports.h"
 #include "pki/digest.h"
-#include "resources/paths.h"
+#include "survey/port_list.h"
 #include "transport/process.h"
 #include "transport/vif_script.h"
 
 namespace kiln::cli {
 namespace {
 
-/// How the engine and vdsm name the driver.
-constexpr const char* kVdsmPlugin = "OVIRT_PROVIDER_OVN";
 /// A container may wait for the lock, the southbound database and ovn-controller.
 constexpr std::chrono::minutes kVifScriptTimeout{5};
 
@@ -138,8 +140,8 @@ Result<> plug_interface(const Arguments& arguments, const std::string& file, Wor
                       ? "there is no port " + config::in_backticks(port) + "; `kiln ports` lists the ports"
                       : "the logical networks have errors: correct them, or give the port's name in OVN");
     const std::string name = row == nullptr ? port : row->row_name();
-    const std::vector<std::string> settings =
-        interface_settings(name, {{"attached-mac", arguments.vif.mac}, {"vm-id", arguments.vif.vm_id}});
+    const std::vector<std::string> settings = guests::interface_settings(
+        name, {{"attached-mac", arguments.vif.mac}, {"vm-id", arguments.vif.vm_id}});
     return VifScript{.text = transport::plug_script(link, settings), .port = name};
   };
   return run_vif_script(script, file, arguments, world, screen);
@@ -157,85 +159,77 @@ Result<> unplug_interface(const Arguments& arguments, const std::string& file, W
 /// netavark reads an error from stdout. Rootless podman runs it as root of a user namespace.
 ExitCode run_netavark_plugin(const Arguments& arguments, World& world, Screen& screen) {
   const std::string rootless_user = world.environment("_CONTAINERS_ROOTLESS_UID");
-  const Result<std::string> answer = answer_netavark(
+  const Result<std::string> answer = guests::answer_netavark(
       arguments.words,
       {.files = &world.files,
        .is_root = geteuid() == 0 && (rootless_user.empty() || rootless_user == "0"),
+       .version = kiln_version(),
        .read_input = [&] { return std::string(std::istreambuf_iterator<char>(world.in), {}); },
        .run = run_vif_script_here,
        .warn = [&](const std::string& text) { screen.talk("kiln: warning: " + text + '\n'); }});
-  screen.result(answer ? *answer : netavark_error(answer.error()));
+  screen.result(answer ? *answer : guests::netavark_error(answer.error()));
   return answer ? ExitCode::done : ExitCode::failed;
 }
 
-/// vdsm gives a hook a file, which the hook changes.
-template <typename Edit>
-Result<> edit_hook_file(const char* variable, World& world, const Edit& edit) {
-  const std::string path = world.environment(variable);
-  if (path.empty())
-    return fail(ErrorCode::precondition,
-                std::string(variable) + " is not set: --vdsm is for the hooks of vdsm");
-  KILN_TRY_ASSIGN(const std::string before, world.files.read(path));
-  const Result<std::string> after = edit(before);
-  if (!after) return fail(after.error(), path);
-  return *after == before ? Result<>() : world.files.write(path, *after, world.mode_of(path));
-}
-
-Result<> run_device_hook(World& world) {
-  if (world.environment("provider_type") != "EXTERNAL_NETWORK" ||
-      world.environment("plugin_type") != kVdsmPlugin)
-    return {};
-  const std::string port = world.environment("vnic_id");
-  if (!Uuid::parse(port)) return fail(ErrorCode::precondition, "vnic_id must be the UUID of a port");
-  return edit_hook_file("_hook_domxml", world,
-                        [&](const std::string& xml) { return connect_interface(xml, port); });
-}
-
-/// ovs-ctl sets the system-id from this file, which needs no privileges to read.
-Result<std::string> binding_host_id(const World& world) {
-  KILN_TRY_ASSIGN(const std::string text, world.files.read(resources::kSystemIdPath));
-  return std::string(trim(text));
-}
-
 Result<> show_host_id(const World& world, Screen& screen) {
-  KILN_TRY_ASSIGN(const std::string id, binding_host_id(world));
+  KILN_TRY_ASSIGN(const std::string id, guests::binding_host_id(world.files));
   screen.result(id + '\n');
   return {};
 }
 
-/// A host without Open vSwitch publishes nothing.
-Result<> run_capabilities_hook(World& world) {
-  if (!world.files.is_there(resources::kSystemIdPath)) return {};
-  KILN_TRY_ASSIGN(const std::string id, binding_host_id(world));
-  return edit_hook_file("_hook_json", world, [&](const std::string& text) -> Result<std::string> {
-    nlohmann::json capabilities = nlohmann::json::parse(text, nullptr, false);
-    if (!capabilities.is_object()) return fail(ErrorCode::malformed, "it is not a JSON object");
-    nlohmann::json& ids = capabilities["openstack_binding_host_ids"];
-    if (!ids.is_object()) ids = nlohmann::json::object();
-    ids[kVdsmPlugin] = id;
-    return capabilities.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-  });
+/// True if only the database knows the port's MAC address for certain.
+bool may_have_other_mac(const Desired& desired, const RowSpec& port) {
+  const config::LiveAddresses none;
+  const Pin* pin = config::KeptAddresses(desired, none).find_pin(port);
+  return network::mac_of(port).empty() ? network::is_dynamic(port)
+                                       : port.derives_mac && (pin == nullptr || pin->mac.empty());
 }
 
-Result<> show_interface(const std::string& key, const std::string& file, const World& world, Screen& screen) {
-  const config::Loaded loaded = config::load(file, world.files);
+/// Gives `desired` the addresses of the database, as `kiln ports` does. Warns and returns nothing if it
+/// cannot.
+std::optional<Facts> read_live_ports(RunInput& desired, const Arguments& arguments, World& world,
+                                     Screen& screen) {
+  std::string why = "no database was read";
+  if (!arguments.local && desired.mode() != Mode::offline) {
+    Session session(desired, world, arguments, screen);
+    Diags conflicts;
+    Result<Facts> facts = survey::observe_ports(desired, engine::Precedence::pins, session.seams(),
+                                                session.limits(), conflicts);
+    if (facts && !conflicts.has_errors()) return std::move(*facts);
+    why = facts ? "`kiln ports` reports a conflict of addresses" : facts.error().text();
+  }
+  screen.talk(
+      "warning: the port may have another MAC address, because its address is neither written nor pinned (" +
+      why + "). Run `kiln ports --pin`\n");
+  return std::nullopt;
+}
+
+Result<> show_interface(const std::string& key, const Arguments& arguments, World& world, Screen& screen) {
+  const std::string& file = arguments.file;
+  config::Loaded loaded = config::load(file, world.files);
   if (!loaded.desired) {
     screen.findings(loaded.diags, loaded.sources);
     return fail(ErrorCode::precondition, "the configuration is not valid");
   }
-  const RowSpec* port = loaded.desired->find(catalog::logical_switch_port(), key);
-  for (const auto& [name, row] : loaded.desired->rows_of(catalog::logical_switch_port()))
+  if (arguments.sandbox && !direct_at_sandbox(*loaded.desired, file, world, screen))
+    return fail(ErrorCode::precondition, "no interface was printed");
+  RunInput desired(std::move(*loaded.desired));
+  const RowSpec* port = desired.find(catalog::logical_switch_port(), key);
+  for (const auto& [name, row] : desired.rows_of(catalog::logical_switch_port()))
     if (port == nullptr && row.row_name() == key) port = &row;
-  if (port == nullptr)
+  if (port == nullptr || (port->generated && port->text("type").empty()))
     return fail(ErrorCode::precondition, "there is no port " + config::in_backticks(key) + " in " + file +
                                              "; ports are named SWITCH/PORT");
   if (!port->text("type").empty())
     return fail(ErrorCode::precondition,
                 key + " has the type " + port->text("type") + ", so no VM can use it");
-  VirtualInterface interface{.port = port->row_name(), .mac = network::mac_of(*port), .mtu = 0, .tap = ""};
-  if (const RowSpec* on =
-          loaded.desired->find(catalog::logical_switch(), port->key().substr(0, port->key().find('/'))))
-    interface.mtu = std::get<std::optional<int>>(on->at("mtu")).value_or(0);
+  const std::string own_key = port->key();  // the live addresses replace the rows
+  const std::optional<Facts> facts =
+      may_have_other_mac(desired, *port) ? read_live_ports(desired, arguments, world, screen) : std::nullopt;
+  const std::vector<survey::ListedPort> ports = survey::list_ports(desired, facts ? &*facts : nullptr);
+  const survey::ListedPort& listed = *std::ranges::find(ports, own_key, &survey::ListedPort::key);
+  guests::VirtualInterface interface{
+      .port = listed.name, .mac = listed.mac, .mtu = listed.settings.mtu.value_or(0), .tap = ""};
   if (!Uuid::parse(interface.port)) {
     interface.tap = "tap" + pki::sha256(interface.port).substr(0, 11);
     screen.talk(
@@ -243,7 +237,7 @@ Result<> show_interface(const std::string& key, const std::string& file, const W
                     "or run `kiln vif plug --node NODE {} {}{}` after each start of the VM\n",
                     interface.tap, quote(interface.port), file == Arguments{}.file ? "" : ' ' + quote(file)));
   }
-  screen.result(interface_xml(interface));
+  screen.result(guests::interface_xml(interface));
   return {};
 }
 
@@ -254,8 +248,9 @@ std::optional<Result<>> run_vif_verb(const Arguments& arguments, World& world, S
   if (arguments.vdsm) {
     if (!words.empty() || verb == "xml") return std::nullopt;
     // libvirt itself removes the port of a device that is unplugged.
-    return verb == "plug"      ? run_device_hook(world)
-           : verb == "host-id" ? run_capabilities_hook(world)
+    const guests::VdsmHost host{&world.files, world.environment, world.mode_of};
+    return verb == "plug"      ? run_device_hook(host)
+           : verb == "host-id" ? run_capabilities_hook(host)
                                : Result<>();
   }
   // The configuration may follow the operands, if there is a node to look up in it.
@@ -267,8 +262,11 @@ std::optional<Result<>> run_vif_verb(const Arguments& arguments, World& world, S
   };
   if (verb == "plug" && takes(2)) return plug_interface(arguments, file_after(2), world, screen);
   if (verb == "unplug" && takes(1)) return unplug_interface(arguments, file_after(1), world, screen);
-  if (verb == "xml" && (words.size() == 1 || words.size() == 2))
-    return show_interface(words[0], file_after(1), world, screen);
+  if (verb == "xml" && (words.size() == 1 || words.size() == 2)) {
+    Arguments of_file = arguments;
+    of_file.file = file_after(1);
+    return show_interface(words[0], of_file, world, screen);
+  }
   if (verb == "host-id" && words.empty()) return show_host_id(world, screen);
   return std::nullopt;
 }
@@ -277,6 +275,11 @@ ExitCode run_vif(const Arguments& arguments, World& world, Screen& screen) {
   if (!arguments.nodes.empty() &&
       (arguments.vdsm || (arguments.word != "plug" && arguments.word != "unplug"))) {
     screen.error("--node is only for `plug INTERFACE PORT` and `unplug INTERFACE`", "see `kiln vif --help`");
+    return ExitCode::usage;
+  }
+  if ((arguments.sandbox || arguments.local) &&
+      (arguments.word != "xml" || arguments.sandbox == arguments.local)) {
+    screen.error("only `xml` takes --sandbox or --local, and only one of them", "see `kiln vif --help`");
     return ExitCode::usage;
   }
   if (arguments.word == "netavark") return run_netavark_plugin(arguments, world, screen);
@@ -305,17 +308,20 @@ CommandSpec vif_command() {
           "With --node, `plug` and `unplug` work on that node, which needs no kiln. The configuration is "
           "kiln.toml, or a FILE after the other arguments.\n\n"
           "`xml SWITCH/PORT [FILE]` prints libvirt's interface element for a port of the configuration. "
+          "If the MAC address is neither written nor pinned, it is read from the northbound database. "
           "`netavark` is the plug-in that podman calls on a node with `podman.networks`.",
       .example = "kiln vif plug tap0 web-web1 --mac 02:00:00:00:00:11",
       .options = {{"--node", "NODE", "plug, unplug: the node that has the interface", nullptr, take_vif_node},
                   {"--mac", "MAC", "plug: the VM's MAC address", nullptr, take_vif_mac},
                   {"--vm-id", "UUID", "plug: the VM's id", nullptr, take_vm_id},
                   {"--vdsm", "", "run as a hook of vdsm, and take the arguments from its environment",
-                   &Arguments::vdsm}},
+                   &Arguments::vdsm},
+                  {"--local", "", "xml: use only the configuration and its pins; read no database",
+                   &Arguments::local},
+                  kSandbox},
       .words = "ARGUMENT",
       .verbs = "plug|unplug|xml|host-id|netavark",
-      .why_no_sandbox =
-          "`xml` reads only the configuration, and no VM can connect to the dummy datapath of a sandbox",
+      .starts_sandbox = true,  // show_interface() looks for it, because only that knows the file
       .run = run_vif};
 }
 

@@ -83,9 +83,9 @@ std::string help_for_endpoint(const NodeSpec& node, const std::string& wrong, co
 
 void check_bridges(const NodeSpec& node, FirstUse& addresses, Diags& diags) {
   FirstUse ports;
-  std::vector<IpInterface> listed;
+  std::vector<Prefix> listed;
   for (const std::string& ip : node.encap_ips())
-    if (const auto endpoint = IpAddress::parse(ip)) listed.push_back({*endpoint, endpoint->v6 ? 128 : 32});
+    if (const auto endpoint = Ip::parse(ip)) listed.push_back(Prefix::of(*endpoint));
   network::NetworkIndex endpoints(std::move(listed));
   for (const BridgeSpec* spec : in_file_order(node.bridges)) {
     const BridgeSpec& bridge = *spec;
@@ -97,24 +97,24 @@ void check_bridges(const NodeSpec& node, FirstUse& addresses, Diags& diags) {
             fmt::format("`{}` is a port of two bridges of node `{}`; an interface can be in only one bridge",
                         port, node.name),
             *first);
-    const auto address = IpInterface::parse(bridge.address);
+    const auto address = Prefix::parse(bridge.address);
     if (!address) continue;
     const Span& place = bridge.places.at("address");
-    if (const auto* first = addresses.claim(address->address.text, whole_name, place))
+    if (const auto* first = addresses.claim(address->address.text(), whole_name, place))
       report_twice(diags, "duplicate-bridge-address", place,
                    fmt::format("bridges `{}` and `{}` have the same address {}", first->by, whole_name,
-                               address->address.text),
+                               address->address.text()),
                    *first);
     if (node.encap_key() == "address") continue;
     for (const std::size_t position : endpoints.inside(*address)) {
-      const IpAddress& endpoint = endpoints.at(position).address;
+      const Ip& endpoint = endpoints.at(position).address;
       if (endpoint == address->address) continue;
       Diag& diag = diags.error(
           "encap-not-on-bridge", node.places.at(node.encap_key()),
           fmt::format("the tunnel endpoint of node `{}` is {}, but its bridge `{}` has {} in that network",
-                      node.name, endpoint.text, bridge.name, address->text()));
+                      node.name, endpoint.text(), bridge.name, cidr_text(*address)));
       diag.notes.push_back({.text = "the bridge's address is set here", .span = place});
-      diag.help = help_for_endpoint(node, endpoint.text, address->address.text);
+      diag.help = help_for_endpoint(node, endpoint.text(), address->address.text());
       break;
     }
   }

@@ -97,27 +97,28 @@ void check_tunnels(const Desired& desired, Diags& diags) {
 }
 
 void check_networks(const NodeSpec& node, Diags& diags) {
-  const auto own = IpAddress::parse(node.address);
+  const auto own = Ip::parse(node.address);
   std::vector<const BridgeSpec*> bridges;
-  std::vector<IpInterface> addresses;
+  std::vector<Prefix> addresses;
   for (const BridgeSpec* bridge : in_file_order(node.bridges))
-    if (const auto address = IpInterface::parse(bridge->address)) {
+    if (const auto address = Prefix::parse(bridge->address)) {
       bridges.push_back(bridge);
       addresses.push_back(*address);
     }
   network::NetworkIndex networks(std::move(addresses));
   for (std::size_t at = 0; at < bridges.size(); ++at) {
     const BridgeSpec* bridge = bridges[at];
-    const IpInterface* address = &networks.at(at);
+    const Prefix* address = &networks.at(at);
     const Span& place = bridge->places.at("address");
     // Both searches find at least this bridge. The same address twice is reported as that.
     const std::size_t first =
         std::min(networks.inside(*address).front(), networks.first_containing(address->address).value_or(at));
-    if (const IpInterface& other = networks.at(first); other.address != address->address)
+    if (const Prefix& other = networks.at(first); other.address != address->address)
       diags
           .error("bridge-networks-overlap", place,
                  fmt::format("bridges `{}` ({}) and `{}` ({}) of node `{}` have overlapping networks",
-                             bridges[first]->name, other.text(), bridge->name, address->text(), node.name))
+                             bridges[first]->name, cidr_text(other), bridge->name, cidr_text(*address),
+                             node.name))
           .notes.push_back({.text = "the other bridge's address is set here",
                             .span = bridges[first]->places.at("address")});
     if (!own || !address->contains(*own) || address->address == *own) continue;

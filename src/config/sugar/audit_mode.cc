@@ -9,11 +9,12 @@
 #include "base/diag.h"
 #include "catalog/catalog.h"
 #include "config/sugar/expand.h"
-#include "config/sugar/security_acls.h"
 #include "config/sugar/shorthands.h"
 #include "config/sugar/wiring.h"
 #include "model/row.h"
 #include "model/security_group.h"
+#include "network/filters.h"
+#include "network/recipes/security_acls.h"
 
 // A security group in audit mode must change no traffic, also beside plain ACLs.
 
@@ -22,16 +23,8 @@ namespace {
 
 using Acls = std::vector<const network::Row*>;
 
-bool is_dropping(const network::Row* acl) {
-  return acl->text("action") == "drop" || acl->text("action") == "reject";
-}
-
-/// True if the ACLs of an audited group are evaluated before this one, or with it.
 bool is_outranked(const network::Row* acl) {
-  const bool is_in_their_stage =
-      acl->text("direction") == "to-lport" || acl->option("apply-after-lb") == "true";
-  return is_dropping(acl) && is_in_their_stage &&
-         (acl->number("tier").value_or(0) > 0 || acl->number("priority").value_or(0) <= kAuditedRulePriority);
+  return drops(*acl) && may_be_overridden(*acl, network::kAuditedRulePriority);
 }
 
 /// One `allow-related` lets the replies of every port on a switch pass its drop ACLs.
@@ -80,7 +73,7 @@ void fit_audit_mode(Expansion& to) {
   for (const auto& [name, group] : audited) {
     const std::set<const network::Row*>& switches =
         model.switches_of(*model.find(catalog::port_group(), name));
-    if (!switches.empty() && model.global_option("default_acl_drop") == "true")
+    if (!switches.empty() && drops_by_default(model))
       report_overridden(to, *group, "`default_acl_drop`",
                         to.desired().global.places.at("options.default_acl_drop"));
     for (const network::Row* on : switches)
@@ -90,10 +83,9 @@ void fit_audit_mode(Expansion& to) {
       }
     for (const network::Row* on : switches) {
       const Acls& acls = others[on];
-      const auto drop = std::ranges::find_if(acls, is_dropping);
+      const auto drop = std::ranges::find_if(acls, [](const network::Row* acl) { return drops(*acl); });
       const auto tracks = [](const network::Row* acl) { return acl->text("action") == "allow-related"; };
-      if (drop == acls.end() || std::ranges::any_of(acls, tracks) || !services_on(model, *on->spec()).empty())
-        continue;
+      if (drop == acls.end() || std::ranges::any_of(acls, tracks) || !vips_on(model, *on).empty()) continue;
       keep_stateless(to, *group, *on, **drop);
       break;
     }

@@ -1,10 +1,8 @@
-#include "config/sugar/dns_names.h"
+#include "network/recipes/subnet_options.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 #include <cstddef>
 #include <map>
 #include <set>
@@ -23,6 +21,7 @@
 #include "config/sugar/shorthands.h"
 #include "config/sugar/wiring.h"
 #include "model/row.h"
+#include "network/recipes/subnet_options.h"
 
 // The DNS names of ports. A port resolves the names on the switches of its router and of that router's peers.
 
@@ -162,7 +161,7 @@ class DnsZone {
     for (const Ip& ip : host.ips) {
       if (!addresses.empty()) addresses += ' ';
       addresses += ip.text();
-      records_.emplace(reverse_dns_name(ip), name);
+      records_.emplace(network::reverse_dns_name(ip), name);
     }
     records_[name] = std::move(addresses);
   }
@@ -198,18 +197,6 @@ void add_dns_zone(Expansion& to, const std::string& key, const std::vector<RowSp
 }
 
 }  // namespace
-
-std::string reverse_dns_name(const Ip& ip) {
-  const int bits = ip.v6 ? 4 : 8;
-  std::string name;
-  for (int shift = 0; shift < ip.width(); shift += bits) {
-    const auto part = static_cast<unsigned>(ip.value >> shift & low_bits(bits));
-    std::array<char, 3> digits{};
-    name.append(digits.data(), std::to_chars(digits.begin(), digits.end(), part, ip.v6 ? 16 : 10).ptr) += '.';
-  }
-  name += ip.v6 ? "ip6.arpa" : "in-addr.arpa";
-  return name;
-}
 
 std::string dns_domain_of(Expansion& to, const RowSpec& on) {
   if (!on.flag("dns")) return "";

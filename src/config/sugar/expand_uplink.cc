@@ -155,9 +155,8 @@ class Uplink {
       for (const RowSpec* rule : desired_.rows_in(router_, catalog::nat()))
         prefixes.insert(rule->text("external-ip"));
     if (bgp.advertises("lb"))
-      for (const network::Row* balancer : to_.model().load_balancers_of(to_.model().at(router_)))
-        for (const auto& [vip, backends] : balancer->map("vips"))
-          prefixes.insert(Endpoint::parse(vip)->address.text);
+      for (const network::Translation& vip : vips_on(to_.model(), to_.model().at(router_)))
+        prefixes.insert(vip.outer.ip.text());
     for (const RowSpec* route : desired_.rows_in(router_, catalog::static_route()))
       if (route->text("policy") != "src-ip" &&
           bgp.advertises(route->text("ip-prefix").ends_with("/0") ? "default" : "static"))

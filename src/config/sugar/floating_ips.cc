@@ -12,11 +12,11 @@
 #include "config/sugar/expand.h"
 #include "config/sugar/range.h"
 #include "config/sugar/shorthands.h"
-#include "config/sugar/uplink_rows.h"
 #include "config/sugar/wiring.h"
 #include "model/field.h"
 #include "model/row.h"
 #include "model/traffic.h"
+#include "network/recipes/uplink_rows.h"
 
 // `floating-ips` of a router.
 
@@ -71,7 +71,8 @@ void expand_floating_ips(Expansion& to) {
                      *first)
             .help = "keep one, and use `forwards` for the other address";
       to.at(place, "floating IP " + external.text());
-      to.add(catalog::nat(), name + "/floating-ip." + external.text(), floating_ip_rule(external, *internal));
+      to.add(catalog::nat(), name + "/floating-ip." + external.text(),
+             network::floating_ip_rule(external, *internal));
     }
   }
 }

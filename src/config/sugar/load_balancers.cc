@@ -10,7 +10,6 @@
 #include <variant>
 #include <vector>
 
-#include "base/address.h"
 #include "base/diag.h"
 #include "base/ip.h"
 #include "base/number.h"
@@ -28,13 +27,8 @@
 namespace kiln::config {
 namespace {
 
-struct Backend {
-  Ip ip;
-  int port = 0;
+struct Backend : network::ServiceAddress {
   const RowSpec* row = nullptr;  ///< null if it was written as an address
-
-  std::string host() const { return ip.v6 ? '[' + ip.text() + ']' : ip.text(); }
-  std::string text() const { return port == 0 ? ip.text() : host() + ':' + std::to_string(port); }
 };
 
 /// Hosts send replies to these to their gateway. No host has the first (RFC 7600), and peering reserves the
@@ -63,8 +57,8 @@ NamedBackends read_named_backends(const std::string& word) {
 }
 
 void add_checked_backends(Expansion& to, const std::string& word, CheckedBackends& checked) {
-  if (const std::optional<Endpoint> address = Endpoint::parse(word)) {
-    checked.addresses.insert(valid_ip(address->address.text));
+  if (const auto address = network::ServiceAddress::parse(word)) {
+    checked.addresses.insert(address->ip);
     return;
   }
   for (const std::string& name : read_named_backends(word).names) {
@@ -89,7 +83,7 @@ class BalancerExpansion {
           .help = "add health-check = true";
     TextMap vips = std::get<TextMap>(balancer.at("vips"));
     for (auto& [text, targets] : vips) {
-      const std::optional<Endpoint> vip = Endpoint::parse(text);
+      const auto vip = network::ServiceAddress::parse(text);
       const bool names_ports = targets.find_first_of("@/") != std::string::npos;
       if (!vip) continue;  // check_routers() reports it
       keep_hairpin_apart(balancer, *vip);
@@ -152,35 +146,35 @@ class BalancerExpansion {
 
   /// A backend that reaches itself has the virtual address as its source. If other hosts get that source from
   /// NAT, security groups could not tell them from the backend.
-  void keep_hairpin_apart(RowSpec& balancer, const Endpoint& vip) {
-    if (!balancer.text("router").empty() && nat_addresses_.contains(valid_ip(vip.address.text)))
+  void keep_hairpin_apart(RowSpec& balancer, const network::ServiceAddress& vip) {
+    if (!balancer.text("router").empty() && nat_addresses_.contains(vip.ip))
       std::get<TextMap>(balancer["options"]).emplace("hairpin_snat_ip", kHairpinSources);
   }
 
-  void check_route_to(const Backend& backend, const RowSpec& balancer, const Endpoint& vip,
+  void check_route_to(const Backend& backend, const RowSpec& balancer, const network::ServiceAddress& vip,
                       const Span& place) {
     const RowSpec* router = to_.desired().find(catalog::logical_router(), balancer.text("router"));
     if (router == nullptr || (backend.row == nullptr && !is_forward(balancer))) return;
     const auto is_in_uplink = [&](const UplinkSpec& uplink) {
-      return std::ranges::any_of(uplink.addresses, [&](const std::string& text) {
-        return valid_prefix(text).contains(valid_ip(vip.address.text));
-      });
+      return std::ranges::any_of(
+          uplink.addresses, [&](const std::string& text) { return valid_prefix(text).contains(vip.ip); });
     };
     reach_.check(*router, backend.ip, place,
                  is_forward(balancer) || std::ranges::any_of(router->uplinks, is_in_uplink));
   }
 
-  std::vector<Backend> read_backends(const Endpoint& vip, const std::string& targets, const Span& place) {
+  std::vector<Backend> read_backends(const network::ServiceAddress& vip, const std::string& targets,
+                                     const Span& place) {
     std::vector<Backend> backends;
     for (const std::string& word : split(targets, ',')) {
-      if (const std::optional<Endpoint> address = Endpoint::parse(word)) {
-        backends.push_back({.ip = valid_ip(address->address.text), .port = address->port});
+      if (const auto address = network::ServiceAddress::parse(word)) {
+        backends.push_back({*address});
         continue;
       }
       // Without a port of its own, a backend has that of the virtual address.
       const auto [names, port] = read_named_backends(word);
       for (const std::string& each : names)
-        if (!add_ports(each, {vip.address, port.value_or(vip.port)}, place, backends)) break;
+        if (!add_ports(each, {vip.ip, port.value_or(vip.port)}, place, backends)) break;
     }
     std::set<std::string> seen;
     std::erase_if(backends, [&](const Backend& backend) { return !seen.insert(backend.text()).second; });
@@ -188,33 +182,30 @@ class BalancerExpansion {
   }
 
   /// `like` has the IP version and the port of the backends. Returns false after an error.
-  bool add_ports(const std::string& name, const Endpoint& like, const Span& place,
+  bool add_ports(const std::string& name, const network::ServiceAddress& like, const Span& place,
                  std::vector<Backend>& backends) {
     const auto ports = ports_of(to_, name, place);
     if (!ports) return false;
     const std::size_t before = backends.size();
     for (const RowSpec* port : *ports)
-      if (const std::optional<Ip> ip = first_ip(*port, like.address.v6))
-        backends.push_back({.ip = *ip, .port = like.port, .row = port});
+      if (const std::optional<Ip> ip = first_ip(*port, like.ip.v6))
+        backends.push_back({{*ip, like.port}, port});
     if (ports->empty() || backends.size() > before) return true;
     to_.diags()
         .error("bad-address", place,
-               fmt::format("backend {} has no IPv{} address", in_backticks(name), like.address.v6 ? 6 : 4))
+               fmt::format("backend {} has no IPv{} address", in_backticks(name), like.ip.v6 ? 6 : 4))
         .help = "give its switch a `subnet` of that IP version, or its ports an `ip`";
     return false;
   }
 
   /// The port with this address. Where networks overlap, one on a switch of the load balancer's router.
   const RowSpec* port_with(const Ip& ip, const RowSpec& balancer) {
-    if (ports_.empty())
-      for (const auto& [key, port] : to_.rows(catalog::logical_switch_port()))
-        for (const Ip& own : ips_of(port)) ports_[own].push_back(&port);
-    std::vector<const RowSpec*> ports = ports_[ip];
+    std::vector<const network::Row*> ports = to_.model().ports_with(ip);
     if (ports.size() > 1)
-      std::erase_if(ports, [&](const RowSpec* port) {
-        return !inner_switches_of(balancer.text("router")).contains(port->parent);
+      std::erase_if(ports, [&](const network::Row* port) {
+        return !inner_switches_of(balancer.text("router")).contains(port->parent->label());
       });
-    return ports.size() == 1 ? ports.front() : nullptr;
+    return ports.size() == 1 ? ports.front()->spec() : nullptr;
   }
 
   /// "PORT:SOURCE", or "" if the backend has no known port or its subnet no free address.
@@ -222,11 +213,12 @@ class BalancerExpansion {
     const RowSpec* port = backend.row ? backend.row : port_with(backend.ip, balancer);
     if (!port || !monitors_.contains(port->parent) || port->row_name().contains(':')) return "";
     for (const Prefix& source : monitors_.at(port->parent))
-      if (source.contains(backend.ip)) return port->row_name() + ':' + Backend{.ip = source.address}.host();
+      if (source.contains(backend.ip))
+        return port->row_name() + ':' + network::ServiceAddress{source.address}.host();
     return "";
   }
 
-  void add_health_check(RowSpec& balancer, const std::string& text, const Endpoint& vip,
+  void add_health_check(RowSpec& balancer, const std::string& text, const network::ServiceAddress& vip,
                         const std::vector<Backend>& backends) {
     const Span place = balancer.places.at("health-check");
     if (vip.port == 0 || balancer.text("protocol") == "sctp") {
@@ -264,7 +256,6 @@ class BalancerExpansion {
   const MonitorAddresses& monitors_;
   std::set<Ip> nat_addresses_;
   std::map<std::string, RowSpec*> groups_;  ///< by router; null if the name is taken
-  std::map<Ip, std::vector<const RowSpec*>> ports_;
 };
 
 }  // namespace

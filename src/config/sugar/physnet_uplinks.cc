@@ -20,11 +20,11 @@
 #include "config/checks/first_use.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/shorthands.h"
-#include "config/sugar/uplink_rows.h"
 #include "config/sugar/wiring.h"
 #include "model/row.h"
 #include "model/spec.h"
 #include "network/gateways.h"
+#include "network/recipes/uplink_rows.h"
 
 // `uplink` of a router with `physnet`: an external switch, a gateway port, default routes, SNAT and a filter.
 
@@ -175,7 +175,7 @@ class PhysnetUplink {
     at("gateway");
     for (const std::string& gateway : spec_.gateways)
       to_.add(catalog::static_route(), router_.name + (gateway.contains(':') ? "/uplink.ip6" : "/uplink.ip4"),
-              default_route(valid_ip(gateway), router_.name + "-uplink"));
+              network::default_route(valid_ip(gateway), router_.name + "-uplink"));
   }
 
   std::optional<Ip> own_address(bool v6) const {
@@ -195,7 +195,7 @@ class PhysnetUplink {
     for (const Prefix& network : inner_)
       if (const std::optional<Ip> external = own_address(network.address.v6); external && !is_routed(network))
         to_.add(catalog::nat(), router_.name + "/uplink." + as_key_part(network.text()),
-                snat_rule(*external, network));
+                network::snat_rule(*external, network));
   }
 
   /// The addresses that the router answers for, each with the first place that asks for it.
@@ -206,12 +206,8 @@ class PhysnetUplink {
       addresses.emplace(valid_prefix(text).address, spec_.places.at("address"));
     for (const RowSpec* rule : desired.rows_in(router_, catalog::nat()))
       addresses.emplace(valid_ip(rule->text("external-ip")), rule->places.at("external-ip"));
-    for (const network::Row* row : to_.model().load_balancers_of(to_.model().at(router_))) {
-      const RowSpec& balancer = *row->spec();
-      for (const auto& [text, backends] : std::get<TextMap>(balancer.at("vips")))
-        if (const std::optional<Endpoint> vip = Endpoint::parse(text))
-          addresses.emplace(valid_ip(vip->address.text), balancer.places.at("vips." + text));
-    }
+    for (const network::Translation& vip : vips_on(to_.model(), to_.model().at(router_)))
+      addresses.emplace(vip.outer.ip, vip.row->spec()->places.at("vips." + vip.name));
     return addresses;
   }
 

@@ -33,14 +33,12 @@ namespace {
 /// The addresses of routers, NAT and load balancers. They can lie in the subnet of any switch.
 std::set<Ip> service_addresses(const Desired& desired) {
   std::set<Ip> addresses = nat_addresses(desired);
-  const auto add_keys = [&](const RowSpec& row, const char* map) {
-    for (const auto& [text, target] : std::get<TextMap>(row.at(map)))
-      if (const auto endpoint = Endpoint::parse(text.substr(0, text.find('/'))))
-        addresses.insert(valid_ip(endpoint->address.text));
-  };
-  for (const auto& [name, balancer] : desired.rows_of(catalog::load_balancer())) add_keys(balancer, "vips");
+  for (const auto& [name, balancer] : desired.rows_of(catalog::load_balancer()))
+    for (const network::Translation& vip : network::vips_of(balancer)) addresses.insert(vip.outer.ip);
   for (const auto& [name, router] : desired.rows_of(catalog::logical_router())) {
-    add_keys(router, "forwards");
+    for (const auto& [text, target] : std::get<TextMap>(router.at("forwards")))
+      if (const auto forward = network::ServiceAddress::parse(text.substr(0, text.find('/'))))
+        addresses.insert(forward->ip);
     for (const UplinkSpec& uplink : router.uplinks)
       for (const std::string& text : uplink.gateways) addresses.insert(valid_ip(text));
   }

@@ -12,16 +12,15 @@
 #include <vector>
 
 #include "base/ip.h"
-#include "base/number.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "config/sugar/default_options.h"
 #include "config/sugar/expand.h"
-#include "config/sugar/security_acls.h"
-#include "config/sugar/subnet_options.h"
 #include "config/sugar/wiring.h"
 #include "model/row.h"
 #include "model/spec.h"
+#include "network/host_settings.h"
+#include "network/recipes/default_options.h"
+#include "network/recipes/security_acls.h"
 
 // What a router with an uplink or a subnet needs for real guests: path MTU discovery, neighbours that expire,
 // a source check, and one chassis that sends with its MAC address on a physical network.
@@ -39,15 +38,15 @@ class SwitchMtus {
   }
 
   std::optional<int> of(const RowSpec& on) const {
-    if (!on.texts("subnet").empty()) {
-      const std::optional<int> offered = number_in<int>(network::Row(on).entry("dhcp-options", "mtu"));
-      return offered ? offered : announced_mtu(on).value_or(kEthernetMtu);
-    }
+    if (!on.texts("subnet").empty()) return network::mtu_of_switch(on).value_or(network::kEthernetMtu);
     std::optional<int> largest;
     if (const auto found = of_workloads_.find(on.name); found != of_workloads_.end()) largest = found->second;
+    std::set<std::string> sets;
     for (const RowSpec* port : desired_.rows_in(on, catalog::logical_switch_port()))
-      if (const RowSpec* set = desired_.find(catalog::dhcp_options(), port->text("dhcpv4-options")))
-        largest = std::max(largest, number_in<int>(network::Row(*set).option("mtu")));
+      sets.insert(port->text("dhcpv4-options"));
+    for (const std::string& name : sets)
+      if (const RowSpec* set = desired_.find(catalog::dhcp_options(), name))
+        largest = std::max(largest, network::dhcp_offer(*set).mtu);
     return largest;
   }
 
@@ -67,7 +66,7 @@ class RouterDefaults {
         uplink_ = &link;
       else if (!is_gateway_port(to.model(), *link.router_port))
         inner_.push_back(&link);
-    for (const VirtualService& service : services_on(to.model(), router)) vips_.insert(service.address);
+    for (const network::Translation& vip : vips_on(to.model(), row_)) vips_.insert(vip.outer.ip);
     const auto is_physical = [&](const network::Link* each) {
       return !to.model().localnets_of(*each->on).empty();
     };
@@ -79,7 +78,7 @@ class RouterDefaults {
   void add(const SwitchMtus& mtus) {
     const auto has_subnet = [](const network::Link* link) { return !link->on->texts("subnet").empty(); };
     if (uplink_ == nullptr && std::ranges::none_of(inner_, has_subnet)) return;
-    to_.set_default_options(router_, router_options());
+    to_.set_default_options(router_, network::router_options());
     limit_packet_sizes(mtus);
     for (const network::Link* link : inner_) {
       if (!link->on->text("physnet").empty()) keep_to_gateway(*link);
@@ -115,7 +114,7 @@ class RouterDefaults {
           .help = "remove `mtu` from the uplink, or give that switch a router of its own";
     for (const auto& [mtu, link] : known)
       if (mtu < std::max(known.back().first, outer) && !link->on->texts("subnet").empty())
-        set_options(*link->router_port, mtu_options(mtu));
+        set_options(*link->router_port, network::mtu_options(mtu));
   }
 
   /// Returns the limit.
@@ -124,10 +123,10 @@ class RouterDefaults {
         std::ranges::any_of(networks_behind(to_.model(), row_),
                             [](const Prefix& each) { return each.address.v6; }) ||
         std::ranges::any_of(uplink().addresses, [](const std::string& text) { return text.contains(':'); });
-    const int mtu = uplink().mtu.value_or(gateway_mtu_for(least_mtu, has_ipv6));
-    const int least = gateway_mtu_for(576, has_ipv6);
+    const int mtu = uplink().mtu.value_or(network::gateway_mtu_for(least_mtu, has_ipv6));
+    const int least = network::gateway_mtu_for(576, has_ipv6);
     if (!uplink().mtu)
-      set_options(*uplink_->router_port, mtu_options(mtu));
+      set_options(*uplink_->router_port, network::mtu_options(mtu));
     else if (mtu > 0 && mtu < least)
       to_.diags()
           .error("out-of-range", uplink().places.at("mtu"),
@@ -137,7 +136,7 @@ class RouterDefaults {
     else
       std::get<TextMap>(
           to_.desired().row(catalog::logical_router_port(), router_.name + "/uplink")["options"])
-          .merge(mtu_options(mtu));
+          .merge(network::mtu_options(mtu));
     return mtu;
   }
 
@@ -173,7 +172,7 @@ class RouterDefaults {
     const bool are_distinct = std::set(macs.begin(), macs.end()).size() == macs.size();
     if ((!nodes.empty() && are_distinct) || !row_.option("chassis").empty()) return;
     if (gateway_reaches(physnet) && has_only_physical_networks_)
-      set_options(*link.router_port, physical_network_options());
+      set_options(*link.router_port, network::physical_network_options());
     else if (link.router_port->option("reside-on-redirect-chassis").empty())
       to_.diags()
           .warning(
@@ -196,7 +195,7 @@ class RouterDefaults {
     if (gateways_.empty() || !on.flag("dns") || !on.texts("dns-servers").empty() ||
         !has_owned_names(*link.on))
       return;
-    PeerAddresses own;
+    network::PeerAddresses own;
     for (const Ip& ip : ips_of(*link.router_port))
       if (!vips_.contains(ip) && !to_.model().nat_of(row_).contains(ip)) own.add(ip.v6, ip.text());
     if (own.empty() || !to_.has_defaults(2)) return;
@@ -221,7 +220,7 @@ class RouterDefaults {
     const auto is_private = [&](const Ip& vip) {
       return std::ranges::none_of(networks, [&](const Prefix& own) { return own.contains(vip); });
     };
-    set_options(*uplink_->switch_port, announcement_options(std::ranges::any_of(vips_, is_private)));
+    set_options(*uplink_->switch_port, network::announcement_options(std::ranges::any_of(vips_, is_private)));
   }
 
   /// Security groups know their peers by address, so the outside must not use an address that is routed
@@ -250,7 +249,7 @@ class RouterDefaults {
       else if (!steers)
         networks.insert(prefix);
     }
-    PeerAddresses sources;
+    network::PeerAddresses sources;
     for (const Prefix& network : networks) {
       const auto is_outside_too = [&](const Prefix& outer) { return network.includes(outer); };
       if (std::ranges::none_of(outside, is_outside_too)) sources.add(network.address.v6, network.text());

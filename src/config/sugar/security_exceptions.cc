@@ -9,10 +9,10 @@
 #include <utility>
 
 #include "base/ip.h"
-#include "base/text.h"
 #include "catalog/catalog.h"
-#include "config/sugar/security_acls.h"
 #include "config/sugar/wiring.h"
+#include "network/host_settings.h"
+#include "network/recipes/security_acls.h"
 
 namespace kiln::config {
 namespace {
@@ -23,20 +23,16 @@ const RowSpec& switch_of(Expansion& to, const RowSpec& port) {
   return *to.desired().find(catalog::logical_switch(), port.parent);
 }
 
-/// The addresses in an option of the DHCP option sets that serve these ports.
-std::set<Ip> offered_addresses(Expansion& to, const Members& members, const std::string& option) {
+/// What the DHCP option sets of these ports offer.
+std::vector<network::Offer> offers_to(Expansion& to, const Members& members) {
   std::set<std::string> names;
   for (const RowSpec* port : members)
     names.insert({port->text("dhcpv4-options"), port->text("dhcpv6-options")});
-  std::set<Ip> addresses;
-  for (const std::string& name : names) {
-    const RowSpec* set = to.desired().find(catalog::dhcp_options(), name);
-    std::string text = set == nullptr ? "" : network::Row(*set).option(option);
-    std::ranges::replace_if(text, [](char c) { return c == '{' || c == '}' || c == ','; }, ' ');
-    for (const std::string& word : split(text, ' '))
-      if (const std::optional<Ip> ip = Ip::parse(word)) addresses.insert(*ip);
-  }
-  return addresses;
+  std::vector<network::Offer> offers;
+  for (const std::string& name : names)
+    if (const RowSpec* set = to.desired().find(catalog::dhcp_options(), name))
+      offers.push_back(network::dhcp_offer(*set));
+  return offers;
 }
 
 /// The members that another DHCP server than OVN may serve, by switch.
@@ -78,15 +74,15 @@ std::string dhcp_request_match(Expansion& to, const Members& members) {
   if (!to.has_defaults(2))
     return "((ip4 && udp.src == 68 && udp.dst == 67) || (ip6 && udp.src == 546 && udp.dst == 547))";
   std::set<std::string> servers;
-  for (const Ip& ip : offered_addresses(to, members, "server_id"))
-    if (!ip.v6) servers.insert(ip.text());
+  for (const network::Offer& offer : offers_to(to, members))
+    if (offer.server && !offer.server->v6) servers.insert(offer.server->text());
   std::vector<std::string> others;
   for (const auto& [name, ports] : externally_served(to, members)) {
     const std::set<std::string> own = external_servers(to, switch_of(to, *ports.front()));
-    if (!own.empty()) others.push_back(port_term("inport", ports) + " && " + dhcp_requests(own));
+    if (!own.empty()) others.push_back(port_term("inport", ports) + " && " + network::dhcp_requests(own));
   }
-  others.insert(others.begin(), dhcp_requests(std::move(servers)));
-  return any_of_terms(others);
+  others.insert(others.begin(), network::dhcp_requests(std::move(servers)));
+  return network::any_of_terms(others);
 }
 
 std::string dhcp_reply_match(Expansion& to, const Members& members) {
@@ -96,38 +92,37 @@ std::string dhcp_reply_match(Expansion& to, const Members& members) {
     return "((ip4 && udp.src == 67 && udp.dst == 68) || (ip6 && udp.src == 547 && udp.dst == 546))";
   std::vector<std::string> terms;
   for (const auto& [name, ports] : served) {
-    PeerAddresses servers;
+    network::PeerAddresses servers;
     for (const std::string& server : external_servers(to, switch_of(to, *ports.front())))
       servers.add(false, server);
     if (!servers.empty())
-      terms.push_back(port_term("outport", ports) + " && " + dhcp_replies(servers.term("src")));
+      terms.push_back(port_term("outport", ports) + " && " + network::dhcp_replies(servers.term("src")));
   }
-  return terms.empty() ? "" : any_of_terms(terms);
+  return terms.empty() ? "" : network::any_of_terms(terms);
 }
 
-std::string resolver_match(Expansion& to, const VirtualServices& services, const Members& members) {
-  std::set<Ip> resolvers = offered_addresses(to, members, "dns_server");
+std::string resolver_match(Expansion& to, const Members& members) {
+  std::set<Ip> resolvers;
+  for (const network::Offer& offer : offers_to(to, members))
+    resolvers.insert(offer.dns_servers.begin(), offer.dns_servers.end());
   std::set<const network::Row*> switches;
   for (const RowSpec* port : members) switches.insert(&to.model().at(switch_of(to, *port)));
   for (const network::Row* on : switches) {
     for (const std::string& text : on->texts("dns-servers")) resolvers.insert(valid_ip(text));
-    for (const network::Link& link : to.model().links_of(*on))
-      if (const std::optional<Ip> ip = Ip::parse(link.router_port->entry("ipv6-ra-configs", "rdnss")))
-        resolvers.insert(*ip);
+    for (const Ip& ip : network::advertised_offer(to.model(), *on).dns_servers) resolvers.insert(ip);
   }
-  std::map<int, PeerAddresses> by_port;
+  std::map<int, network::PeerAddresses> by_port;
   for (const Ip& ip : resolvers) by_port[kDnsPort].add(ip.v6, ip.text());
   // Egress rules see the backend of a load balancer.
   for (const Ip& resolver : resolvers)
-    for (const VirtualService* service : services.find(Prefix::of(resolver), switches))
-      if (service->port == 0 || service->port == kDnsPort)
-        for (const auto& [ip, port] : service->backends)
-          by_port[port == 0 ? kDnsPort : port].add(ip.v6, ip.text());
+    for (const network::Translation* vip : to.model().translations().vips_in(Prefix::of(resolver), switches))
+      if (vip->outer.port == 0 || vip->outer.port == kDnsPort)
+        for (const auto& [ip, port] : vip->inner) by_port[port == 0 ? kDnsPort : port].add(ip.v6, ip.text());
   std::vector<std::string> terms;
   terms.reserve(by_port.size());
   for (const auto& [port, servers] : by_port)
     terms.push_back(fmt::format("{0} && (udp.dst == {1} || tcp.dst == {1})", servers.term("dst"), port));
-  return terms.empty() ? "" : any_of_terms(terms);
+  return terms.empty() ? "" : network::any_of_terms(terms);
 }
 
 std::string vrrp_match(const std::vector<SharedAddress>& shared, const Members& members, bool is_ingress) {
@@ -137,7 +132,7 @@ std::string vrrp_match(const std::vector<SharedAddress>& shared, const Members& 
   for (const SharedAddress& address : shared) {
     const Members& peers = address.vrrp_peers;
     if (std::ranges::none_of(peers, [&](const RowSpec* port) { return own.contains(port); })) continue;
-    PeerAddresses destinations;
+    network::PeerAddresses destinations;
     destinations.add(false, "224.0.0.18");
     destinations.add(true, "ff02::12");
     for (const RowSpec* port : peers)
@@ -145,7 +140,7 @@ std::string vrrp_match(const std::vector<SharedAddress>& shared, const Members& 
     terms.insert(port_term("inport", peers) + " && " +
                  (is_ingress ? port_term("outport", peers) : destinations.term("dst")));
   }
-  return terms.empty() ? "" : "ip.proto == 112 && " + any_of_terms({terms.begin(), terms.end()});
+  return terms.empty() ? "" : "ip.proto == 112 && " + network::any_of_terms({terms.begin(), terms.end()});
 }
 
 }  // namespace kiln::config

@@ -18,7 +18,7 @@ using Members = std::vector<const RowSpec*>;
 std::string dhcp_request_match(Expansion& to, const Members& members);
 std::string dhcp_reply_match(Expansion& to, const Members& members);
 /// Queries to the resolvers that the members are offered.
-std::string resolver_match(Expansion& to, const VirtualServices& services, const Members& members);
+std::string resolver_match(Expansion& to, const Members& members);
 /// The VRRP advertisements between the ports that share an address.
 std::string vrrp_match(const std::vector<SharedAddress>& shared, const Members& members, bool is_ingress);
 

@@ -21,7 +21,6 @@
 #include "config/checks/first_use.h"
 #include "config/decoding/format.h"
 #include "config/sugar/expand.h"
-#include "config/sugar/security_acls.h"
 #include "config/sugar/security_exceptions.h"
 #include "config/sugar/shorthands.h"
 #include "config/sugar/wiring.h"
@@ -31,7 +30,8 @@
 #include "model/security_group.h"
 #include "model/spec.h"
 #include "model/traffic.h"
-#include "network/hairpin.h"
+#include "network/recipes/security_acls.h"
+#include "network/translations.h"
 
 // `[security-groups]`: a port group with its own default drop and one ACL for each rule.
 
@@ -40,7 +40,7 @@ namespace {
 
 /// The name depends on the content, so adding a rule leaves the rows of the others alone.
 std::string security_rule_name(const std::string& side, const SecurityRule& rule,
-                               const RuleServices& services) {
+                               const network::RuleServices& services) {
   constexpr std::size_t kLongest = 48;
   std::string name = side + '.' + (services.words.empty() ? "all" : join(services.words, "+"));
   if (!rule.peers.empty()) name += (side == "ingress" ? ".from:" : ".to:") + join(rule.peers, ",");
@@ -67,37 +67,28 @@ struct BackendSources {
 };
 using Backends = std::map<Ip, BackendSources>;
 
-/// A source that other hosts also get from NAT is left out, because allowing it would allow them.
-std::optional<Ip> hairpin_source(const RowSpec& balancer, const Ip& vip, const std::set<Ip>& nat_sources) {
-  const Ip source = network::hairpin_source(network::Row(balancer), vip);
-  return nat_sources.contains(source) ? std::nullopt : std::optional(source);
-}
-
-void add_backend(const RowSpec& balancer, const IpAddress& address, const std::optional<Ip>& hairpin,
-                 Backends& backends) {
-  BackendSources& sources = backends[valid_ip(address.text)];
-  if (hairpin) sources.hairpin.insert(*hairpin);
-  const network::BackendMapping mapping =
-      network::read_backend_mapping(network::Row(balancer).entry("ip-port-mappings", address.bracketed()));
-  if (mapping.source) sources.monitors.insert(*mapping.source);
-}
-
-Backends backends_of(const Desired& desired) {
-  const std::set<Ip> nat_sources = nat_addresses(desired);
+Backends backends_of(Expansion& to) {
+  const std::set<Ip> nat_sources = nat_addresses(to.desired());
   Backends backends;
-  for (const auto& [name, balancer] : desired.rows_of(catalog::load_balancer()))
-    for (const auto& [text, targets] : std::get<TextMap>(balancer.at("vips")))
-      for (const std::string& word : split(targets, ','))
-        if (const auto vip = Endpoint::parse(text), backend = Endpoint::parse(word); vip && backend)
-          add_backend(balancer, backend->address,
-                      hairpin_source(balancer, valid_ip(vip->address.text), nat_sources), backends);
+  for (const network::Translation& vip : to.model().translations().all()) {
+    if (vip.is_nat()) continue;
+    for (const network::ServiceAddress& backend : vip.inner) {
+      BackendSources& sources = backends[backend.ip];
+      // A source that other hosts also get from NAT is left out, because allowing it would allow them.
+      if (const Ip source = vip.hairpin_source(); !nat_sources.contains(source))
+        sources.hairpin.insert(source);
+      if (const auto source =
+              network::read_backend_mapping(vip.row->entry("ip-port-mappings", backend.host())).source)
+        sources.monitors.insert(*source);
+    }
+  }
   return backends;
 }
 
 /// What the security groups share.
 struct RuleInputs {
   Backends backends;
-  VirtualServices services;
+
   std::map<const RowSpec*, std::set<std::string_view>> ports = {};  ///< of port groups, filled on first use
 
   bool has_member(const RowSpec& group, const RowSpec& port) {
@@ -126,17 +117,16 @@ class GroupRules {
 
     to_.at(group_.places.at("egress"), origin());
     if (!group_.filters_egress()) {
-      add_acl("egress", "egress.all", kRulePriority, "ip", "allow-related");
+      add_acl("egress", "egress.all", network::kRulePriority, "ip", "allow-related");
       return;
     }
     add_default("egress");
     add_exception("egress", "dhcp", dhcp_request_match(to_, members_));
     add_exception("egress", "vrrp", vrrp_match(shared_, members_, false));
     if (group_.allow_dns != "none")
-      add_exception(
-          "egress", "dns",
-          group_.allow_dns == "any" ? "udp.dst == 53" : resolver_match(to_, inputs_.services, members_),
-          "allow-related");
+      add_exception("egress", "dns",
+                    group_.allow_dns == "any" ? "udp.dst == 53" : resolver_match(to_, members_),
+                    "allow-related");
     allow_health_checks();
     for (const SecurityRule& rule : group_.egress) add_rule("egress", rule);
   }
@@ -148,7 +138,7 @@ class GroupRules {
 
   /// OVN lets the replies to its probes pass the ACLs before load balancing, but not those after it.
   void allow_health_checks() {
-    PeerAddresses monitors;
+    network::PeerAddresses monitors;
     for (const RowSpec* port : members_)
       for (const Ip& ip : ips_of(*port))
         if (const auto found = inputs_.backends.find(ip); found != inputs_.backends.end())
@@ -158,20 +148,21 @@ class GroupRules {
 
   void add_exception(const std::string& side, const char* name, const std::string& match,
                      const char* action = "allow") {
-    if (!match.empty()) add_acl(side, side + '.' + name, kInfrastructurePriority, match, action);
+    if (!match.empty()) add_acl(side, side + '.' + name, network::kInfrastructurePriority, match, action);
   }
 
   RowSpec* add_acl(const std::string& side, const std::string& name, int priority, const std::string& match,
                    const char* action) {
     const bool is_ingress = side == "ingress";
-    if (is_audit()) priority = std::min(priority, kAuditedRulePriority);
+    if (is_audit()) priority = std::min(priority, network::kAuditedRulePriority);
     return to_.add(catalog::acl(), name_ + '/' + name,
-                   security_acl(name_, is_ingress, priority, match, action));
+                   network::security_acl(name_, is_ingress, priority, match, action));
   }
 
   void add_default(const std::string& side) {
-    RowSpec* acl = is_audit() ? add_acl(side, side + ".would-drop", kWouldDropPriority, "ip", "allow-related")
-                              : add_acl(side, side + ".drop", kDropPriority, "ip", "drop");
+    RowSpec* acl =
+        is_audit() ? add_acl(side, side + ".would-drop", network::kWouldDropPriority, "ip", "allow-related")
+                   : add_acl(side, side + ".drop", network::kDropPriority, "ip", "drop");
     if (acl && (is_audit() || group_.log)) log(*acl, "warning");
   }
 
@@ -190,7 +181,7 @@ class GroupRules {
 
   void add_rule(const std::string& side, const SecurityRule& rule) {
     const bool is_ingress = side == "ingress";
-    const RuleServices services(rule);
+    const network::RuleServices services(rule);
     if (services.terms.empty() && rule.places.has("icmp")) {
       to_.diags()
           .error("bad-value", rule.places.at("icmp"),
@@ -205,18 +196,18 @@ class GroupRules {
           .help = "remove one of them";
       return;
     }
-    PeerAddresses peers{.is_everything = rule.peers.empty(), .by_version = {}};
+    network::PeerAddresses peers{.is_everything = rule.peers.empty(), .by_version = {}};
     for (const std::string& text : rule.peers)
       if (!read_peer(text, rule.places.at(is_ingress ? "from" : "to"), peers)) return;
     const std::string hairpin = is_ingress ? admit_hairpins(rule, peers) : "";
-    const std::string match = rule_match(is_ingress, peers, services, hairpin);
+    const std::string match = network::rule_match(is_ingress, peers, services, hairpin);
     to_.at(rule.places.self, origin());
-    if (RowSpec* acl = add_acl(side, name, kRulePriority, match, "allow-related"); acl && rule.log)
+    if (RowSpec* acl = add_acl(side, name, network::kRulePriority, match, "allow-related"); acl && rule.log)
       log(*acl, "info");
   }
 
   /// Returns false after an error. A peer without any address is an error, since it must not mean all.
-  bool read_peer(const std::string& text, const Span& place, PeerAddresses& peers) {
+  bool read_peer(const std::string& text, const Span& place, network::PeerAddresses& peers) {
     const Selector selector = Selector::parse(text);
     if (text.starts_with('$')) return read_address_set(text, place, peers);
     if (selector.kind == Selector::Kind::everything) return peers.is_everything = true;
@@ -267,7 +258,7 @@ class GroupRules {
   }
 
   /// An address that another port may use too would admit that port.
-  void add_shared_addresses(const std::vector<const RowSpec*>& ports, PeerAddresses& peers) {
+  void add_shared_addresses(const std::vector<const RowSpec*>& ports, network::PeerAddresses& peers) {
     if (shared_.empty()) return;
     const std::set<const RowSpec*> named(ports.begin(), ports.end());
     for (const SharedAddress& address : shared_)
@@ -276,7 +267,7 @@ class GroupRules {
         peers.add(address.ip.v6, address.ip.text());
   }
 
-  bool read_address_set(const std::string& text, const Span& place, PeerAddresses& peers) {
+  bool read_address_set(const std::string& text, const Span& place, network::PeerAddresses& peers) {
     const RowSpec* set = to_.desired().find(catalog::address_set(), text.substr(1));
     if (!set) {
       to_.diags()
@@ -297,7 +288,7 @@ class GroupRules {
 
   /// A backend that reaches itself through a load balancer sees another address as the source. Returns a term
   /// that admits this address only from the members' own ports, because any outside host could forge it.
-  std::string admit_hairpins(const SecurityRule& rule, PeerAddresses& peers) const {
+  std::string admit_hairpins(const SecurityRule& rule, network::PeerAddresses& peers) const {
     if (inputs_.backends.empty() || peers.is_everything) return "";
     std::vector<const RowSpec*> groups;
     std::vector<Prefix> networks;
@@ -312,7 +303,7 @@ class GroupRules {
     const auto is_in_network = [&](const Ip& ip) {
       return std::ranges::any_of(networks, [&](const Prefix& network) { return network.contains(ip); });
     };
-    PeerAddresses own;
+    network::PeerAddresses own;
     for (const RowSpec* port : members_)
       for (const Ip& ip : ips_of(*port)) {
         const auto backend = inputs_.backends.find(ip);
@@ -391,7 +382,7 @@ void expand_group_members(Expansion& to) {
 
 void expand_security_rules(Expansion& to, const std::vector<SharedAddress>& shared) {
   if (to.desired().security_groups.empty()) return;
-  RuleInputs inputs{.backends = backends_of(to.desired()), .services = VirtualServices(to.model())};
+  RuleInputs inputs{.backends = backends_of(to)};
   for (const auto& [name, group] : to.desired().security_groups) GroupRules(to, inputs, shared, group).add();
 }
 

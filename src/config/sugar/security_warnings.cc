@@ -5,7 +5,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "base/diag.h"
@@ -19,6 +18,7 @@
 #include "model/row.h"
 #include "model/security_group.h"
 #include "model/traffic.h"
+#include "network/recipes/security_acls.h"
 
 // Security groups that admit more or less than their rules suggest.
 
@@ -71,7 +71,7 @@ class RoutingDomains {
 
 class GroupWarnings {
  public:
-  explicit GroupWarnings(Expansion& to) : to_(to), domains_(to.model()), services_(to.model()) {}
+  explicit GroupWarnings(Expansion& to) : to_(to), domains_(to.model()) {}
 
   void check(const SecurityGroupSpec& group) {
     const Members& members = members_of('@' + group.name);
@@ -87,7 +87,7 @@ class GroupWarnings {
         if (peer.starts_with('@')) check_sources(group, rule, peer, members);
     if (!group.filters_egress()) return;
     if (has_open_dns(group)) with_open_dns_.push_back(&group);
-    if (group.allow_dns == "dns-servers" && resolver_match(to_, services_, members).empty())
+    if (group.allow_dns == "dns-servers" && resolver_match(to_, members).empty())
       to_.diags()
           .warning("ignored-setting", group.places.at("allow-dns"),
                    fmt::format("security group `{}` allows no DNS, because its ports are offered no resolver",
@@ -125,7 +125,8 @@ class GroupWarnings {
   static bool has_open_dns(const SecurityGroupSpec& group) {
     const auto allows_all_dns = [](const SecurityRule& rule) {
       const auto is_anywhere = [](const std::string& peer) { return peer == "*" || peer == "0.0.0.0/0"; };
-      return (rule.peers.empty() || std::ranges::any_of(rule.peers, is_anywhere)) && has_port(rule, 53);
+      return (rule.peers.empty() || std::ranges::any_of(rule.peers, is_anywhere)) &&
+             admits_service(rule, network::Protocol::udp, 53);
     };
     return !group.places.has("allow-dns") && std::ranges::none_of(group.egress, allows_all_dns);
   }
@@ -187,9 +188,10 @@ class GroupWarnings {
     for (const SecurityRule& rule : group.egress)
       for (const std::string& peer : rule.peers)
         for (const Prefix& network : networks_of(peer))
-          if (std::ranges::any_of(services_.find(network, switches), [&](const VirtualService* service) {
-                return misses_backends(group, rule, *service);
-              }))
+          if (std::ranges::any_of(to_.model().translations().vips_in(network, switches),
+                                  [&](const network::Translation* service) {
+                                    return misses_backends(group, rule, *service);
+                                  }))
             return true;
     return false;
   }
@@ -201,8 +203,8 @@ class GroupWarnings {
     if (!misses_any_backends(group, switches)) return;
     std::set<const SecurityRule*> reported;
     for (const std::string& on : switches)
-      for (const VirtualService& service :
-           services_on(to_.model(), *to_.desired().find(catalog::logical_switch(), on)))
+      for (const network::Translation& service :
+           vips_on(to_.model(), *to_.model().find(catalog::logical_switch(), on)))
         for (const SecurityRule& rule : group.egress)
           if (misses_backends(group, rule, service) && reported.insert(&rule).second)
             to_.diags()
@@ -210,33 +212,24 @@ class GroupWarnings {
                          fmt::format(
                              "this rule of security group `{}` does not allow VIP {} of load balancer `{}`, "
                              "because egress rules see the backend's address",
-                             group.name, service.address.text(), service.balancer->label()))
+                             group.name, service.outer.ip.text(), service.row->label()))
                 .help = fmt::format("allow the backends, such as {}, with their port",
-                                    service.backends.front().first.text());
-  }
-
-  /// A port of 0 stands for any.
-  static bool has_port(const SecurityRule& rule, int port) {
-    const auto contains = [&](const PortRange& range) { return range.first <= port && port <= range.last; };
-    const bool has_services =
-        !rule.tcp.empty() || !rule.udp.empty() || !rule.sctp.empty() || rule.icmp || rule.protocol;
-    return port == 0 || !has_services || std::ranges::any_of(rule.tcp, contains) ||
-           std::ranges::any_of(rule.udp, contains) || std::ranges::any_of(rule.sctp, contains);
+                                    service.inner.front().ip.text());
   }
 
   bool misses_backends(const SecurityGroupSpec& group, const SecurityRule& rule,
-                       const VirtualService& service) {
+                       const network::Translation& service) {
     const auto names_vip = [&](const std::string& peer) {
       return std::ranges::any_of(networks_of(peer),
-                                 [&](const Prefix& each) { return each.contains(service.address); });
+                                 [&](const Prefix& each) { return each.contains(service.outer.ip); });
     };
-    const auto is_allowed = [&](const std::pair<Ip, int>& backend) {
+    const auto is_allowed = [&](const network::ServiceAddress& backend) {
       return std::ranges::any_of(group.egress, [&](const SecurityRule& other) {
-        return has_port(other, backend.second) && allows(other, backend.first);
+        return admits_service(other, service.protocol, backend.port) && allows(other, backend.ip);
       });
     };
-    return has_port(rule, service.port) && std::ranges::any_of(rule.peers, names_vip) &&
-           !std::ranges::all_of(service.backends, is_allowed);
+    return admits_service(rule, service.protocol, service.outer.port) &&
+           std::ranges::any_of(rule.peers, names_vip) && !std::ranges::all_of(service.inner, is_allowed);
   }
 
   const std::set<const RoutingDomains::Domain*>& domains_of(const Members& members) {
@@ -273,15 +266,12 @@ class GroupWarnings {
   /// Something in `domain` that can have an address of `source` without being among `sources`; or "".
   std::string other_user(const RowSpec& source, const Members& sources,
                          const RoutingDomains::Domain& domain) {
-    if (ports_.empty())
-      for (const auto& [key, port] : to_.desired().rows_of(catalog::logical_switch_port()))
-        for (const Ip& ip : ips_of(port)) ports_[{domains_.of(port), ip}] = &port;
     for (const Ip& ip : ips_of(source)) {
-      const auto twin = ports_.find({&domain, ip});
-      if (twin != ports_.end() && std::ranges::count(sources, twin->second) == 0)
-        return "port `" + twin->second->key() + '`';
-      if (twin == ports_.end() && domain.router_with_uplink != nullptr &&
-          !domains_.of(source)->is_routed_outside)
+      std::vector<const network::Row*> twins = to_.model().ports_with(ip);
+      std::erase_if(twins, [&](const network::Row* port) { return domains_.of(*port->spec()) != &domain; });
+      for (const network::Row* twin : twins)
+        if (std::ranges::count(sources, twin->spec()) == 0) return "port `" + twin->label() + '`';
+      if (twins.empty() && domain.router_with_uplink != nullptr && !domains_.of(source)->is_routed_outside)
         return "a host outside";
     }
     return "";
@@ -289,12 +279,11 @@ class GroupWarnings {
 
   Expansion& to_;
   RoutingDomains domains_;
-  VirtualServices services_;
+
   std::vector<const SecurityGroupSpec*> with_open_dns_;
   std::set<std::string> with_open_egress_;
   std::map<std::string, Members> members_;  ///< by selector
   std::map<const Members*, std::set<const RoutingDomains::Domain*>> domains_of_;
-  std::map<std::pair<const RoutingDomains::Domain*, Ip>, const RowSpec*> ports_;
 };
 
 }  // namespace

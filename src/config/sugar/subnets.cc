@@ -15,10 +15,11 @@
 #include "catalog/catalog.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/shorthands.h"
-#include "config/sugar/subnet_options.h"
-#include "config/sugar/uplink_rows.h"
 #include "config/sugar/wiring.h"
 #include "model/row.h"
+#include "network/host_settings.h"
+#include "network/recipes/subnet_options.h"
+#include "network/recipes/uplink_rows.h"
 
 // `subnet` of a switch: its gateway, DHCP option sets and router advertisements. Also its `physnet`.
 
@@ -148,13 +149,13 @@ class SubnetExpansion {
       refuse(
           "out-of-range", "mtu",
           fmt::format("switch `{}` has an IPv6 subnet, so `mtu` must be at least {}", on_.name, kLeastMtu));
-    SubnetOptions options = options_of(subnet);
+    network::SubnetOptions options = options_of(subnet);
     // Without DHCP, only `ipv6-mode` makes hosts configure an address, which their port then has too.
     if (!on_.flag("dhcp") && uses_slaac(on_)) options.ipv6_mode = "slaac";
     std::get<TextMap>((*router_port_)["ipv6-ra-configs"]).merge(options.router_advertisements());
   }
 
-  std::optional<int> mtu() const { return announced_mtu(on_); }
+  std::optional<int> mtu() const { return network::announced_mtu(on_); }
 
   /// OVN answers queries to any address, but a host sends none unless the address resolves to a MAC address.
   std::vector<std::string> dns_servers(const Subnet& subnet) const {
@@ -169,7 +170,7 @@ class SubnetExpansion {
     return router_port_->text("mac").empty() ? kept_.mac_for(*router_port_) : router_port_->text("mac");
   }
 
-  SubnetOptions options_of(const Subnet& subnet) const {
+  network::SubnetOptions options_of(const Subnet& subnet) const {
     return {.server = subnet.gateway,
             .server_mac = server_mac(),
             .gateway = has_gateway() ? std::optional(subnet.gateway) : std::nullopt,
@@ -202,7 +203,7 @@ class SubnetExpansion {
 }  // namespace
 
 void add_localnet(Expansion& to, const std::string& on, const std::string& physnet, std::optional<int> vlan) {
-  to.add(catalog::logical_switch_port(), on + "/localnet", localnet_port(physnet, vlan));
+  to.add(catalog::logical_switch_port(), on + "/localnet", network::localnet_port(physnet, vlan));
 }
 
 Subnets expand_subnets(Expansion& to, const KeptAddresses& kept) {

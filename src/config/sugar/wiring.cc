@@ -7,11 +7,9 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <utility>
 #include <variant>
 #include <vector>
 
-#include "base/address.h"
 #include "base/diag.h"
 #include "base/ip.h"
 #include "base/text.h"
@@ -46,17 +44,6 @@ void report_undefined_ports(Expansion& to, const std::string& text, const Span& 
   if (!meant.empty()) diag.help = "did you mean `" + meant.front() + "`?";
 }
 
-void add_services(const network::Row& balancer, std::vector<VirtualService>& services) {
-  for (const auto& [text, targets] : balancer.map("vips")) {
-    const std::optional<Endpoint> vip = Endpoint::parse(text);
-    if (!vip) continue;
-    services.push_back({&balancer, valid_ip(vip->address.text), vip->port, {}});
-    for (const std::string& word : split(targets, ','))
-      if (const auto backend = Endpoint::parse(word))
-        services.back().backends.emplace_back(valid_ip(backend->address.text), backend->port);
-  }
-}
-
 }  // namespace
 
 std::set<Prefix> subnets_of(const network::Model& model, const RowSpec& on) {
@@ -86,33 +73,6 @@ std::set<Ip> nat_addresses(const Desired& desired) {
       for (const std::string& text : uplink.addresses) addresses.insert(valid_prefix(text).address);
   }
   return addresses;
-}
-
-std::vector<VirtualService> services_on(const network::Model& model, const RowSpec& holder) {
-  std::vector<VirtualService> services;
-  for (const network::Row* balancer : model.load_balancers_of(model.at(holder)))
-    add_services(*balancer, services);
-  return services;
-}
-
-VirtualServices::VirtualServices(const network::Model& model) : holders_(model) {
-  std::vector<VirtualService> all;
-  for (const network::Row& balancer : model.all(catalog::load_balancer())) add_services(balancer, all);
-  for (VirtualService& service : all) {
-    const Ip address = service.address;
-    services_.emplace(address, std::move(service));
-  }
-}
-
-std::vector<const VirtualService*> VirtualServices::find(
-    const Prefix& network, const std::set<const network::Row*>& switches) const {
-  std::vector<const VirtualService*> found;
-  for (auto at = services_.lower_bound(network.network().address);
-       at != services_.end() && network.contains(at->first); ++at)
-    if (std::ranges::any_of(switches,
-                            [&](const network::Row* on) { return holders_.holds(on, *at->second.balancer); }))
-      found.push_back(&at->second);
-  return found;
 }
 
 const RouterReach::Networks& RouterReach::networks_of(const RowSpec& router) {
@@ -183,19 +143,6 @@ std::string port_group_name(std::string security_group) {
 std::string as_key_part(std::string text) {
   std::ranges::replace(text, '/', '_');
   return text;
-}
-
-std::string match_string(const std::string& text) {
-  std::string quoted = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') quoted += '\\';
-    quoted += c;
-  }
-  return quoted + '"';
-}
-
-std::string match_set(const std::vector<std::string>& constants) {
-  return constants.size() == 1 ? constants.front() : '{' + join(constants, ", ") + '}';
 }
 
 std::string port_term(const char* field, const std::vector<const RowSpec*>& ports) {

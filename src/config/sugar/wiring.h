@@ -13,9 +13,10 @@
 #include "config/sugar/expand.h"
 #include "model/row.h"
 #include "model/spec.h"
-#include "network/balancer_holders.h"
 #include "network/gateways.h"
 #include "network/ports.h"
+#include "network/recipes/match_text.h"
+#include "network/translations.h"
 
 /// Queries and text that several shorthands need.
 
@@ -23,6 +24,8 @@ namespace kiln::config {
 
 using network::first_ip;
 using network::ips_of;
+using network::match_set;
+using network::match_string;
 
 /// The `subnet` of a switch, or else the networks of its router ports.
 std::set<Prefix> subnets_of(const network::Model& model, const RowSpec& on);
@@ -53,30 +56,6 @@ class RouterReach {
 /// The external addresses of NAT rules, floating IPs and uplinks.
 std::set<Ip> nat_addresses(const Desired& desired);
 
-/// A VIP of a load balancer.
-struct VirtualService {
-  const network::Row* balancer;
-  Ip address;
-  int port;
-  std::vector<std::pair<Ip, int>> backends;  ///< each with its port
-};
-/// Those that a switch or a router translates.
-std::vector<VirtualService> services_on(const network::Model& model, const RowSpec& holder);
-
-/// The VIPs of all load balancers, by address.
-class VirtualServices {
- public:
-  explicit VirtualServices(const network::Model& model);
-
-  /// Those in `network` that one of the switches translates.
-  std::vector<const VirtualService*> find(const Prefix& network,
-                                          const std::set<const network::Row*>& switches) const;
-
- private:
-  network::BalancerHolders holders_;
-  std::multimap<Ip, VirtualService> services_;
-};
-
 /// The ports that `@group`, `switch/*` or `switch/port` names. If it names nothing that is defined, this
 /// reports an error at `place` and returns nothing.
 std::optional<std::vector<const RowSpec*>> ports_of(Expansion& to, const std::string& text,
@@ -87,11 +66,6 @@ std::string port_group_name(std::string security_group);
 
 /// Text as part of a row's key, which cannot contain a slash.
 std::string as_key_part(std::string text);
-/// A string constant of the match language.
-std::string match_string(const std::string& text);
-/// One constant, or several in braces.
-std::string match_set(const std::vector<std::string>& constants);
-
 /// `field == {…}` with the names of these ports in OVN.
 std::string port_term(const char* field, const std::vector<const RowSpec*>& ports);
 

@@ -11,6 +11,7 @@
 #include "catalog/catalog.h"
 #include "config/sugar/shorthands.h"
 #include "health/networks.h"
+#include "network/filters.h"
 #include "network/model.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
@@ -51,8 +52,7 @@ std::vector<DefaultSetting> unfit_defaults(const RunInput& desired, const Facts&
   const std::optional<bool> has_options = has_dns_options(context);
   if (has_options == false && desired.packages.ovn.empty()) config::warn_about_old_dns(desired, "", diags);
   // With this option, the first ACL of a switch would close it.
-  const bool drops_by_default = network::Model(desired).global_option("default_acl_drop") == "true" ||
-                                resources::live_model(context).global_option("default_acl_drop") == "true";
+  const bool drops_by_default = drops_or_will_by_default(resources::live_model(context));
   std::vector<DefaultSetting> unfit;
   for (DefaultSetting setting : desired.default_settings) {
     setting.needs_dns_options = setting.needs_dns_options && has_options != true;

@@ -114,6 +114,18 @@ void check_dhcp_options(const Row& set, bool v6, Report& report) {
   }
 }
 
+/// OVN sends the mask of `cidr` as well, and a client may take either.
+void check_netmask(const Row& set, Report& report) {
+  const std::optional<Ip> mask = Ip::parse(set.option("netmask"));
+  const std::optional<Prefix> subnet = mask ? Prefix::parse(set.text("cidr")) : std::nullopt;
+  if (!mask || !subnet || mask->value == (subnet->mask() & low_bits(subnet->address.width()))) return;
+  report
+      .warning("conflicting-netmask", set, "options.netmask",
+               fmt::format("`netmask` is {}, but the subnet is {}; OVN sends both masks", mask->text(),
+                           cidr_text(*subnet)))
+      .advise("remove `netmask`, or change the subnet");
+}
+
 /// An incomplete set does no harm until a port uses it.
 void check_required_dhcp_options(const Row& set, bool v6, bool used, Report& report) {
   const TextMap required = v6 ? TextMap{{"server_id", "\"02:00:00:00:00:01\""}}
@@ -219,6 +231,7 @@ void check_dhcp(Report& report) {
   for (const Row& set : report.model.all(catalog::dhcp_options())) {
     const bool v6 = set.text("cidr").contains(':');
     check_dhcp_options(set, v6, report);
+    if (!v6) check_netmask(set, report);
     check_required_dhcp_options(set, v6, used.contains(&set), report);
   }
 }

@@ -1,6 +1,5 @@
-#include "base/address.h"
-#include "base/text.h"
 #include "network/rules.h"
+#include "network/translations.h"
 
 // Health checks of load balancers. OVN sends no traffic to a monitored backend that it cannot probe.
 
@@ -28,12 +27,12 @@ void check_monitor_source(Report& report, const Row& balancer, const std::string
     }
 }
 
-void check_backend(Report& report, const Row& balancer, const IpAddress& backend) {
-  const std::string& text = balancer.entry("ip-port-mappings", backend.bracketed());
-  const std::string key = "ip-port-mappings." + backend.bracketed();
+void check_backend(Report& report, const Row& balancer, const ServiceAddress& backend) {
+  const std::string& text = balancer.entry("ip-port-mappings", backend.host());
+  const std::string key = "ip-port-mappings." + backend.host();
   const std::string form =
       fmt::format(R"("{}" = "<port>:{}", with an unused address of the backend's subnet as the source)",
-                  backend.bracketed(), backend.v6 ? "[<source>]" : "<source>");
+                  backend.host(), backend.ip.v6 ? "[<source>]" : "<source>");
   const BackendMapping mapping = read_backend_mapping(text);
   const RowKind& kind = catalog::logical_switch_port();
   if (text.empty())
@@ -41,23 +40,23 @@ void check_backend(Report& report, const Row& balancer, const IpAddress& backend
         .error("bad-health-check", balancer, key,
                fmt::format(
                    "backend {} of load balancer `{}` is not in `ip-port-mappings`, so it gets no traffic",
-                   backend.text, balancer.label()))
+                   backend.text(), balancer.label()))
         .advise("add " + form);
-  else if (!mapping.source || mapping.source->v6 != backend.v6)
+  else if (!mapping.source || mapping.source->v6 != backend.ip.v6)
     report
         .error("bad-health-check", balancer, key,
                fmt::format("`{}` has no valid source address, so OVN does not monitor backend {}", text,
-                           backend.text))
+                           backend.text()))
         .advise("write " + form);
   else if (mapping.is_remote)
     return;
   else if (const Row* port = report.model.named(kind, mapping.port))
-    check_monitor_source(report, balancer, key, *port, *Ip::parse(backend.text), *mapping.source);
+    check_monitor_source(report, balancer, key, *port, backend.ip, *mapping.source);
   else
     report
         .missing("unknown-port", balancer, key,
                  fmt::format("switch port `{}` {}{}backend {} gets no traffic", mapping.port,
-                             report.is_absent(), report.so(), backend.text),
+                             report.is_absent(), report.so(), backend.text()),
                  "")
         .advise(did_you_mean(report.intended_port(mapping.port, &kind),
                              "use the port's name in OVN, which defaults to `<switch>-<port>`"));
@@ -72,13 +71,12 @@ void check_monitored(Report& report, const Row& balancer, std::span<const Row> c
         .advise("remove the health check");
     return;
   }
-  std::map<std::pair<IpAddress, int>, std::string> vips;
-  for (const auto& [text, backends] : balancer.map("vips"))
-    if (const auto vip = Endpoint::parse(text)) vips.emplace(std::pair(vip->address, vip->port), backends);
-  std::set<IpAddress> monitored;
+  std::map<ServiceAddress, std::vector<ServiceAddress>> vips;
+  for (Translation& vip : vips_of(balancer)) vips.emplace(vip.outer, std::move(vip.inner));
+  std::set<ServiceAddress> monitored;
   for (const Row& check : checks) {
-    const auto vip = Endpoint::parse(check.text("vip"));
-    const auto found = vip && vip->port != 0 ? vips.find({vip->address, vip->port}) : vips.end();
+    const auto vip = ServiceAddress::parse(check.text("vip"));
+    const auto found = vip && vip->port != 0 ? vips.find(*vip) : vips.end();
     if (found == vips.end()) {
       report
           .error(
@@ -89,10 +87,9 @@ void check_monitored(Report& report, const Row& balancer, std::span<const Row> c
           .advise("write the address and port as in `vips`; OVN monitors only addresses with a port");
       continue;
     }
-    for (const std::string& text : split(found->second, ','))
-      if (const auto backend = Endpoint::parse(trim(text))) monitored.insert(backend->address);
+    for (const ServiceAddress& backend : found->second) monitored.insert({backend.ip});
   }
-  for (const IpAddress& backend : monitored) check_backend(report, balancer, backend);
+  for (const ServiceAddress& backend : monitored) check_backend(report, balancer, backend);
 }
 
 }  // namespace

@@ -3,8 +3,8 @@
 #include "base/address.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "network/balancer_holders.h"
 #include "network/rules.h"
+#include "network/translations.h"
 
 // Load balancers that are valid, but do nothing or do something else than intended.
 
@@ -51,10 +51,10 @@ void check_ipv6_selection(const Row& balancer, Report& report) {
 }  // namespace
 
 bool is_vip(const std::string& text, const std::string& backends) {
-  const auto vip = Endpoint::parse(text);
+  const auto vip = ServiceAddress::parse(text);
   const auto fits = [&](const std::string& word) {
-    const auto backend = Endpoint::parse(word);
-    return backend && backend->address.v6 == vip->address.v6 && (backend->port == 0) == (vip->port == 0);
+    const auto backend = ServiceAddress::parse(word);
+    return backend && backend->ip.v6 == vip->ip.v6 && (backend->port == 0) == (vip->port == 0);
   };
   return vip && std::ranges::all_of(split(backends, ','), fits);
 }
@@ -77,21 +77,18 @@ void check_vips(Report& report) {
 }
 
 void check_load_balancers(Report& report) {
-  const BalancerHolders holders(report.model);
   for (const Row& balancer : report.model.all(catalog::load_balancer())) {
-    if (!holders.is_attached(balancer) && balancer.spec() != nullptr)
+    if (!report.model.translations().is_attached(balancer) && balancer.spec() != nullptr)
       report
           .warning("ignored-setting", balancer, "",
                    balancer.subject() + " is not attached to any switch or router in the configuration")
           .help = fmt::format("add load-balancers = [\"{}\"] to the switches of its clients, or to a router",
                               balancer.label());
-    bool has_ipv6 = false;
-    for (const auto& [vip, backends] : balancer.map("vips")) {
+    for (const auto& [vip, backends] : balancer.map("vips"))
       check_port_brackets(balancer, vip, backends, report);
-      const std::optional<Endpoint> endpoint = Endpoint::parse(vip);
-      has_ipv6 = has_ipv6 || (endpoint && endpoint->address.v6);
-    }
-    if (has_ipv6) check_ipv6_selection(balancer, report);
+    const auto is_ipv6 = [](const Translation& vip) { return vip.outer.ip.v6; };
+    if (balancer.is_set("selection-fields") && std::ranges::any_of(vips_of(balancer), is_ipv6))
+      check_ipv6_selection(balancer, report);
   }
 }
 

@@ -120,9 +120,7 @@ std::optional<ChangedRow> AccessReview::rows_of(const RowKind& kind, const Chang
 }
 
 bool AccessReview::drops_by_default() const {
-  const auto wanted = context.desired.global.options.find("default_acl_drop");
-  return (wanted != context.desired.global.options.end() && wanted->second == "true") ||
-         resources::live_model(context).global_option("default_acl_drop") == "true";
+  return drops_or_will_by_default(resources::live_model(context));
 }
 
 AccessChange& AccessReview::add(std::string subject, std::string key, const Span& span) {

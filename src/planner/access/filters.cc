@@ -26,10 +26,6 @@
 namespace kiln::planner {
 namespace {
 
-bool is_denying(const network::Row& filter) {
-  return filter.text("action") == "drop" || filter.text("action") == "reject";
-}
-
 /// `default_acl_drop` applies only to the switches that have an ACL.
 bool may_be_last_acl(const AccessReview& review, const ChangedRow& row) {
   const RowKind& kind = *row.before->kind;
@@ -41,13 +37,13 @@ bool may_be_last_acl(const AccessReview& review, const ChangedRow& row) {
 
 /// True if the change certainly admits nothing new. `pass`, `reroute` and `jump` can do either.
 bool only_closes(const AccessReview& review, const ChangedRow& row) {
-  if (!row.before) return is_denying(*row.after);
+  if (!row.before) return drops(*row.after);
   if (!row.after) return can_only_allow(review, *row.before) && !may_be_last_acl(review, row);
   for (const std::string_view path : access_attributes(row))
     if (path != "match" && path != "action") return false;
   const std::string& old_match = row.before->text("match");
   const std::string& new_match = row.after->text("match");
-  if (is_denying(*row.after))
+  if (drops(*row.after))
     return can_only_allow(review, *row.before) || old_match == new_match ||
            match_covers(new_match, old_match);
   return can_only_allow(review, *row.after) && !row.change->touches("action") &&
@@ -86,9 +82,7 @@ class Redirects {
  public:
   explicit Redirects(const resources::Context& context) {
     const RowKind& kind = catalog::router_policy();
-    const auto note = [&](const network::Row& policy) {
-      any_ = any_ || !(is_allowing(policy) || is_denying(policy));
-    };
+    const auto note = [&](const network::Row& policy) { any_ = any_ || !(allows(policy) || drops(policy)); };
     for (const auto& [key, spec] : context.desired.rows_of(kind)) note(spec);
     if (const RowsSeen* seen = resources::rows_seen(context.facts, kind))
       for (const auto& [uuid, row] : seen->rows()) note({kind, row});
@@ -116,8 +110,8 @@ void add_set_uses(const AccessReview& review, const network::Row& filter, SetUse
       const bool is_inverted = leaf.negated != (leaf.op == match::Operator::not_equal);
       SetUse& use = uses[constant.name];
       const bool allows = can_only_allow(review, filter);
-      use.allows = use.allows || !(is_inverted ? allows : is_denying(filter));
-      use.denies = use.denies || !(is_inverted ? is_denying(filter) : allows);
+      use.allows = use.allows || !(is_inverted ? allows : drops(filter));
+      use.denies = use.denies || !(is_inverted ? drops(filter) : allows);
     }
 }
 
@@ -150,13 +144,9 @@ bool are_within(const std::vector<std::string>& entries, const std::vector<std::
 
 }  // namespace
 
-bool is_allowing(const network::Row& filter) {
-  return filter.text("action").starts_with("allow");
-}
-
 bool can_only_allow(const AccessReview& review, const network::Row& filter) {
   // Traffic that is no longer stateless is tracked, which admits its replies.
-  if (!is_allowing(filter) || filter.text("action") == "allow-stateless") return false;
+  if (!allows(filter) || filter.text("action") == "allow-stateless") return false;
   if (filter.kind != &catalog::router_policy()) return true;
   // A policy that allows also keeps its traffic from those below it, which may send it elsewhere.
   return !*review.context.cached<Redirects>([&] { return Redirects(review.context); });
@@ -200,7 +190,7 @@ void add_generated_filter_change(AccessReview& review, const ChangedRow& row, co
     add_filter_change(review, row, subject, key);
     return;
   }
-  const bool denies = is_denying(*row.after);
+  const bool denies = drops(*row.after);
   for (std::size_t at = 0; at < before.lists.size(); ++at) {
     if (before.lists[at] == after.lists[at]) continue;
     const AttributeChange list{.path = {}, .from = before.lists[at], .to = after.lists[at], .span = {}};

@@ -13,6 +13,7 @@
 #include "model/spec.h"
 #include "model/state.h"
 #include "model/trouble.h"
+#include "network/filters.h"
 #include "network/row.h"
 #include "ovsdb/value.h"
 #include "planner/access/renamed_names.h"
@@ -69,8 +70,6 @@ std::string access_subject(const RowKind& kind, const ResourceId& id);
 /// "nat.web" for a row that the user wrote, "nat" for a generated one, and "" for one without a parent.
 std::string access_key(const RowKind& kind, const Change& change);
 
-/// True for `allow`, `allow-related` and `allow-stateless`.
-bool is_allowing(const network::Row& filter);
 /// True if no traffic is admitted because an allowing filter matches less, or is deleted.
 bool can_only_allow(const AccessReview& review, const network::Row& filter);
 /// True if the matches prove that `wide` has every packet of `narrow`.

@@ -23,6 +23,7 @@
 #include "network/model.h"
 #include "network/ports.h"
 #include "network/row.h"
+#include "network/translations.h"
 #include "planner/access/address_owners.h"
 #include "planner/access/parts.h"
 #include "planner/access/rule_text.h"
@@ -165,7 +166,7 @@ class RowReview {
     if (!row) return;
     if (change.shorthand.empty())
       add_filter_change(review_, *row, access_subject(kind, change.id), access_key(kind, change));
-    else if (of_parent != Verb::create || is_allowing(row->any()))
+    else if (of_parent != Verb::create || allows(row->any()))
       add_generated_filter_change(review_, *row, change.shorthand, std::string(change.id.own_name()));
   }
 
@@ -206,8 +207,7 @@ class RowReview {
       return row.text("nexthop") == "discard" || has_other_route(row, std::string(change.id.parent()));
     if (row.kind == &catalog::nat())
       return names_remaining_port(row.text(row.text("type") == "snat" ? "logical-ip" : "external-ip"));
-    return std::ranges::any_of(row.map("vips"),
-                               [&](const auto& vip) { return names_remaining_port(vip.first); });
+    return std::ranges::any_of(vips_of(row), [&](const auto& vip) { return names_remaining_port(vip.name); });
   }
 
   void add_deletion(const RowKind& kind, const Change& change) {

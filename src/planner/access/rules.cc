@@ -11,12 +11,12 @@
 #include "base/text.h"
 #include "base/toml_string.h"
 #include "catalog/catalog.h"
-#include "config/sugar/security_acls.h"
 #include "model/fact.h"
 #include "model/id.h"
 #include "model/security_group.h"
 #include "model/state.h"
 #include "model/trouble.h"
+#include "network/recipes/security_acls.h"
 #include "network/row.h"
 #include "planner/access/parts.h"
 #include "planner/access/rule_text.h"
@@ -46,8 +46,8 @@ struct HasLowDrop {
       for (const auto& [uuid, columns] : seen->rows()) {
         const network::Row acl(catalog::acl(), columns);
         const bool is_generated = acl.label().ends_with("gress.drop") || acl.label().contains("/inbound.");
-        value =
-            value || (!is_allowing(acl) && !is_generated && acl.number("priority") <= config::kRulePriority);
+        value = value || (!allows(acl) && !is_generated && may_be_overridden(acl, network::kRulePriority) &&
+                          rank_of(acl).tier == 0);
       }
   }
 };
@@ -70,7 +70,7 @@ class SideReview {
       updates_.push_back(&acl);
     else if (role == "drop" || role == "would-drop")
       (acl.after ? new_default_ : old_default_) = &acl;
-    else if (!is_allowing(acl.any()))
+    else if (!allows(acl.any()))
       return false;
     else if (role == "dns" || role == "dhcp" || role == "vrrp" || role == "health-check")
       exceptions_.push_back(&acl);
@@ -172,7 +172,7 @@ class SideReview {
       std::ranges::sort(peers);
       return join(peers, ",");
     });
-    pair_by([](const SecurityRule& rule) { return join(config::RuleServices(rule).words, "+"); });
+    pair_by([](const SecurityRule& rule) { return join(network::RuleServices(rule).words, "+"); });
     if (std::ranges::count(old_, false, &RuleOfAcl::is_paired) ==
         std::ranges::count(new_, false, &RuleOfAcl::is_paired))
       pair_by([](const SecurityRule& /*rule*/) { return std::string(); });
@@ -189,7 +189,7 @@ class SideReview {
       const auto same = std::ranges::find_if(old_, [&](const RuleOfAcl& other) {
         const network::Row& before = *other.acl->before;
         return before.number("priority") == after.number("priority") &&
-               config::RuleServices(other.rule).words == config::RuleServices(one.rule).words &&
+               network::RuleServices(other.rule).words == network::RuleServices(one.rule).words &&
                match_covers(before.text("match"), after.text("match")) &&
                match_covers(after.text("match"), before.text("match"));
       });

@@ -20,6 +20,7 @@
 #include "model/row.h"
 #include "model/state.h"
 #include "model/trouble.h"
+#include "network/host_settings.h"
 #include "network/model.h"
 #include "network/ports.h"
 #include "planner/impacts/parts.h"
@@ -137,8 +138,8 @@ class IdentityChanges {
     const Row* before = live_.reference(live, "dhcpv4-options");
     const Row* after = wanted_.reference(wanted, "dhcpv4-options");
     if (before == nullptr || after == nullptr || !after->spec()->generated) return;
-    const std::optional<Ip> gateway = Ip::parse(before->option("router"));
-    if (gateway && gateway != Ip::parse(after->option("router")))
+    const std::optional<Ip> gateway = dhcp_offer(*before).router;
+    if (gateway && gateway != dhcp_offer(*after).router)
       gateways_.emplace(live.uuid, port + to_keep("gateway", quoted_values({*gateway}), *wanted.parent));
   }
 

@@ -20,7 +20,6 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr int kPortsFileFormat = 1;
-constexpr int kPhysicalMtu = 1500;
 
 std::string json_text(const Json& value, int indent = -1) {
   return value.dump(indent, ' ', false, Json::error_handler_t::replace);
@@ -43,7 +42,7 @@ ContainerPort container_port(const network::Row& row, network::HostSettings sett
   if (!port.refusal.empty()) return port;
   port.name = row.name();
   port.mac = network::mac_of(row);
-  port.addresses = std::move(settings.addresses);
+  for (const Prefix& address : settings.addresses) port.addresses.push_back(cidr_text(address));
   // A gateway may be reachable only through a route on the link.
   std::ranges::stable_partition(settings.routes, [](const auto& route) { return !route.gateway; });
   for (const network::HostRoute& route : settings.routes)
@@ -52,8 +51,10 @@ ContainerPort container_port(const network::Row& row, network::HostSettings sett
         }))
       port.routes.push_back(
           {.to = cidr_text(route.prefix), .via = route.gateway ? route.gateway->text() : ""});
-  port.mtu = settings.mtu.value_or(kPhysicalMtu);
-  port.dns_servers = settings.dns_servers.empty() ? settings.advertised_dns_servers : settings.dns_servers;
+  port.mtu = settings.mtu.value_or(network::kEthernetMtu);
+  for (const Ip& server :
+       settings.dns_servers.empty() ? settings.advertised_dns_servers : settings.dns_servers)
+    port.dns_servers.push_back(server.text());
   port.search_domains = std::move(settings.search_domains);
   return port;
 }
@@ -93,7 +94,7 @@ ContainerPort port_from(const Json& json) {
 ContainerPorts container_ports(const network::Model& model, const RowSpec& on) {
   std::map<std::string, const WorkloadSpec*> workloads;
   for (const auto& [name, workload] : model.desired()->workloads) workloads[workload.port] = &workload;
-  network::SwitchHosts hosts(model, on);
+  network::SwitchHosts hosts(model, model.at(on));
   ContainerPorts ports;
   for (const network::Row& row : model.children(model.at(on), catalog::logical_switch_port())) {
     const RowSpec& spec = *row.spec();

@@ -10,6 +10,7 @@
 #include "model/fact.h"
 #include "model/id.h"
 #include "model/row.h"
+#include "network/filters.h"
 #include "ovsdb/operation.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
@@ -23,13 +24,6 @@ bool is_exclusive(const RowSpec& spec) {
          spec.flag("exclusive");
 }
 
-std::string describe_acl(const ovsdb::Row& acl) {
-  return column(acl, "action").as_string().value_or("") + ", priority " +
-         std::to_string(column(acl, "priority").as_integer().value_or(0)) + ", " +
-         column(acl, "direction").as_string().value_or("") + ", " +
-         column(acl, "match").as_string().value_or("");
-}
-
 UnmanagedAcls unmanaged_acls(const Context& context, const RowSpec& spec, const ovsdb::Row& holder) {
   UnmanagedAcls found;
   const RowKind& kind = spec.kind == &catalog::port_group() ? catalog::acl() : catalog::switch_acl();
@@ -39,7 +33,7 @@ UnmanagedAcls unmanaged_acls(const Context& context, const RowSpec& spec, const 
     if (const auto acl = acls->rows().find(uuid); acl != acls->rows().end() &&
                                                   !is_of(acl->second, context.desired.cluster.name) &&
                                                   !is_of(acl->second, kApiOwner))
-      found.emplace(uuid, describe_acl(acl->second) + " (" + uuid.text().substr(0, 8) + ')');
+      found.emplace(uuid, network::describe_acl({kind, acl->second}) + " (" + uuid.text().substr(0, 8) + ')');
   if (found.empty()) return found;
   for (const RowSpec* acl : context.desired.rows_in(spec, kind))
     if (const auto adopted = row_of(context, *acl)) found.erase(*adopted);

@@ -21,9 +21,6 @@ inline constexpr const char* kUnmanagedAcls = "unmanaged ACLs";
 
 bool is_exclusive(const RowSpec& spec);
 
-/// "allow, priority 1000, to-lport, ip4"
-std::string describe_acl(const ovsdb::Row& acl);
-
 /// The description of each ACL, by UUID.
 using UnmanagedAcls = std::map<Uuid, std::string>;
 

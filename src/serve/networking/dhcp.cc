@@ -82,7 +82,7 @@ void keep_ovirt_options(Call& call, const Json& subnet, const TextMap& stored, T
 
 }  // namespace
 
-config::SubnetOptions announcements_of(Call& call, const Json& subnet) {
+network::SubnetOptions announcements_of(Call& call, const Json& subnet) {
   const Prefix cidr = prefix_in(subnet, "cidr");
   const Object* network = call.draft.get(Type::network, text(subnet, "network_id"));
   std::vector<std::string> servers = subnet.at("dns_nameservers");

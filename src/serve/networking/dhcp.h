@@ -3,8 +3,8 @@
 #include <optional>
 #include <string>
 
-#include "config/sugar/subnet_options.h"
 #include "model/row.h"
+#include "network/recipes/subnet_options.h"
 #include "serve/call.h"
 #include "serve/networking/extra_dhcp_options.h"
 
@@ -12,7 +12,7 @@
 
 namespace kiln::serve {
 
-config::SubnetOptions announcements_of(Call& call, const Json& subnet);
+network::SubnetOptions announcements_of(Call& call, const Json& subnet);
 /// For DHCP_Options.options. It keeps the options that someone has added to the subnet's row.
 TextMap dhcp_options_of(Call& call, const Json& subnet);
 /// For the key kKeysKey: the options that the provider sets, and that others may set when it does not.

@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "catalog/catalog.h"
-#include "config/sugar/security_acls.h"
-#include "config/sugar/wiring.h"
+#include "network/recipes/match_text.h"
+#include "network/recipes/security_acls.h"
 #include "serve/networking/dhcp.h"
 #include "serve/networking/security_groups.h"
 #include "serve/store/other_rows.h"
@@ -41,11 +41,11 @@ void add_exceptions(Call& call, const Object& network, RowSet& rows) {
   const auto allow = [&](bool is_ingress, const std::string& match) {
     rows.add(catalog::switch_acl(), rows.uuid_for(is_ingress ? "ingress" : "egress"),
              in_stage_of(call.settings.is_ovirt,
-                         config::filter_acl(is_ingress, config::kInfrastructurePriority, match, "allow")),
+                         network::filter_acl(is_ingress, network::kInfrastructurePriority, match, "allow")),
              {}, network.row);
   };
   std::set<std::string> servers;
-  config::PeerAddresses external;
+  network::PeerAddresses external;
   for (const Object* subnet : call.draft.find(Type::subnet, "network_id", network.id())) {
     if (number(subnet->doc, "ip_version") != 4) continue;
     if (!flag(subnet->doc, "enable_dhcp"))
@@ -54,17 +54,17 @@ void add_exceptions(Call& call, const Object& network, RowSet& rows) {
       servers.insert(network.is_writable() ? dhcp_server_of(call, subnet->doc) : text(subnet->doc, "cidr"));
   }
   // oVirt's provider admits nothing from the physical network.
-  if (call.settings.is_ovirt) return allow(false, config::dhcp_requests(servers));
+  if (call.settings.is_ovirt) return allow(false, network::dhcp_requests(servers));
   if (servers.empty() && external.empty()) external.add(false, "0.0.0.0/0");
   if (!external.empty() && !member(network.doc, "provider:physical_network").is_null()) {
     servers.insert(external.by_version[0].begin(), external.by_version[0].end());
-    const std::string replies = config::dhcp_replies(external.term("src"));
+    const std::string replies = network::dhcp_replies(external.term("src"));
     allow(true, network.is_writable()
-                    ? "inport == " + config::match_string(localnet_name(call.draft.store(), network)) +
+                    ? "inport == " + network::match_string(localnet_name(call.draft.store(), network)) +
                           " && " + replies
                     : replies);
   }
-  if (!servers.empty()) allow(false, config::dhcp_requests(servers));
+  if (!servers.empty()) allow(false, network::dhcp_requests(servers));
 }
 
 }  // namespace

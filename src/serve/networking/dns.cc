@@ -8,7 +8,7 @@
 
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "config/sugar/dns_names.h"
+#include "network/recipes/subnet_options.h"
 #include "serve/api/dns_names.h"
 
 namespace kiln::serve {
@@ -72,7 +72,7 @@ void add_dns_rows(Call& call, const Object& port, const Object& network, RowSet&
   TextMap records;
   for (const Json& fixed : port.doc.at("fixed_ips")) {
     addresses.push_back(text(fixed, "ip_address"));
-    records[config::reverse_dns_name(ip_in(fixed, "ip_address"))] = whole;
+    records[network::reverse_dns_name(ip_in(fixed, "ip_address"))] = whole;
   }
   records[host] = records[whole] = join(addresses, " ");
   const Uuid row = rows.uuid_for("dns");

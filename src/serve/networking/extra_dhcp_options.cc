@@ -10,7 +10,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "catalog/dhcp_option_types.h"
-#include "config/sugar/wiring.h"
+#include "network/recipes/match_text.h"
 
 namespace kiln::serve {
 namespace {
@@ -93,7 +93,7 @@ std::optional<std::string> ovn_option_value(const std::string& value, catalog::D
   if (type == address || type == addresses || type == routes) {
     const std::vector<std::string> items = addresses_in_option(value, v6, type == routes);
     return items.empty() || (type == address && items.size() > 1) ? std::nullopt
-                                                                  : std::optional(config::match_set(items));
+                                                                  : std::optional(network::match_set(items));
   }
   if (type == mac) return parse_mac(value).transform(mac_text);
   if (const std::optional<Ip> ip = Ip::parse(value); type == host && ip && !ip->v6) return ip->text();
@@ -101,7 +101,7 @@ std::optional<std::string> ovn_option_value(const std::string& value, catalog::D
     std::string content = unwrapped(value, '"', '"');
     if (type == domains) std::erase(content, ' ');
     const bool is_printable = std::ranges::all_of(content, [](char c) { return c >= ' ' && c <= '~'; });
-    return is_printable && !content.empty() ? std::optional(config::match_string(content)) : std::nullopt;
+    return is_printable && !content.empty() ? std::optional(network::match_string(content)) : std::nullopt;
   }
   const std::map<catalog::DhcpType, std::uint64_t> largest{
       {flag, 1}, {uint8, 255}, {uint16, 65535}, {uint32, 4294967295}};

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "catalog/catalog.h"
-#include "config/sugar/uplink_rows.h"
+#include "network/recipes/uplink_rows.h"
 #include "resources/nb/rows.h"
 #include "serve/networking/addresses.h"
 #include "serve/networking/dns.h"
@@ -170,7 +170,7 @@ void add_floating_ip_rows(Call& call, const Object* /*before*/, const Object* af
   if (doc.at("port_id").is_null() || is_port_gone(call, text(doc, "port_id"))) return;
   if (const Object* router = call.draft.get(Type::router, text(doc, "router_id")))
     rows.add(catalog::nat(), rows.uuid_for("nat " + router->id()),
-             config::floating_ip_rule(ip_in(doc, "floating_ip_address"), ip_in(doc, "fixed_ip_address")), {},
+             network::floating_ip_rule(ip_in(doc, "floating_ip_address"), ip_in(doc, "fixed_ip_address")), {},
              router->row);
   else if (!doc.at("router_id").is_null())
     rows.keep_rows("its router is missing");

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "catalog/catalog.h"
-#include "config/sugar/uplink_rows.h"
+#include "network/recipes/uplink_rows.h"
 #include "serve/networking/dns.h"
 #include "serve/networking/handlers.h"
 #include "serve/networking/zones.h"
@@ -131,7 +131,7 @@ void add_network_rows(Call& call, const Object* before, const Object* after, Row
   const int vlan = number(after->doc, kSegment);
   // Older releases of OVN keep `tag` when `tag_request` is cleared.
   RowValues values =
-      config::localnet_port(text(after->doc, kPhysnet), vlan == 0 ? std::nullopt : std::optional(vlan));
+      network::localnet_port(text(after->doc, kPhysnet), vlan == 0 ? std::nullopt : std::optional(vlan));
   std::erase_if(values, [](const auto& value) { return std::string_view(value.first) == "options"; });
   rows.add(ports, localnet, values,
            {{"name", "localnet-" + after->id()}, {"tag", vlan == 0 ? ovsdb::Value() : ovsdb::Value(vlan)}},

@@ -10,9 +10,9 @@
 
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "config/sugar/default_options.h"
 #include "network/gateways.h"
 #include "network/provider_gateways.h"
+#include "network/recipes/default_options.h"
 #include "resources/nb/rows.h"
 #include "serve/networking/dhcp.h"
 #include "serve/networking/port_rows.h"
@@ -55,7 +55,7 @@ class RouterPortRows {
     for (const Json& fixed : port_.doc.at("fixed_ips")) ips.push_back(text(fixed, "ip_address"));
     TextMap options{{"router-port", router_port_name(port_.id())}};
     if (is_gateway() && settings_.provider.defaults.announce)
-      options.merge(config::announcement_options(false));
+      options.merge(network::announcement_options(false));
     rows_.add_main(port_,
                    {{"name", port_.id()},
                     {"type", "router"},
@@ -82,8 +82,8 @@ class RouterPortRows {
   }
 
   int gateway_mtu() {
-    return config::gateway_mtu_for(settings_.provider.defaults.gateway_mtu.value_or(networks().least_mtu),
-                                   networks().has_ipv6_gateway);
+    return network::gateway_mtu_for(settings_.provider.defaults.gateway_mtu.value_or(networks().least_mtu),
+                                    networks().has_ipv6_gateway);
   }
 
   /// Returns the value for `ha_chassis_group`.
@@ -120,7 +120,8 @@ class RouterPortRows {
   TextMap interface_options() {
     const int own = number(network_.doc, "mtu");
     const bool is_limit = !settings_.is_ovirt && own < std::max(networks().largest_inner_mtu, gateway_mtu());
-    TextMap options = config::mtu_options(is_limit && settings_.provider.defaults.gateway_mtu != 0 ? own : 0);
+    TextMap options =
+        network::mtu_options(is_limit && settings_.provider.defaults.gateway_mtu != 0 ? own : 0);
     const Object* outer =
         call_.draft.get(Type::network, text(router_.doc.at("external_gateway_info"), "network_id"));
     if (networks().has_inner_overlay || outer == nullptr || settings_.is_ovirt ||
@@ -134,7 +135,7 @@ class RouterPortRows {
     };
     if (const std::vector<std::string> gateways = gateway_chassis(*outer);
         !gateways.empty() && std::ranges::all_of(gateways, reaches_network))
-      options.merge(config::physical_network_options());
+      options.merge(network::physical_network_options());
     return options;
   }
 
@@ -165,7 +166,7 @@ class RouterPortRows {
     OwnKeys own{{"address_mode", {}}, {"send_periodic", {}}, {"mtu", {}}, {"rdnss", {}}, {"dnssl", {}}};
     for (const auto& [key, value] : advertisements) own[key] = value;
     rows_.set_keys(uuid, "ipv6_ra_configs", own);
-    rows_.set_default_options(uuid, is_gateway() ? config::mtu_options(gateway_mtu()) : interface_options());
+    rows_.set_default_options(uuid, is_gateway() ? network::mtu_options(gateway_mtu()) : interface_options());
   }
 
   bool has_own_group() const {

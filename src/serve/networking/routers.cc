@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "catalog/catalog.h"
-#include "config/sugar/default_options.h"
-#include "config/sugar/uplink_rows.h"
+#include "network/recipes/default_options.h"
+#include "network/recipes/uplink_rows.h"
 #include "serve/networking/addresses.h"
 #include "serve/networking/pools.h"
 #include "serve/networking/router_port_rows.h"
@@ -189,7 +189,7 @@ void add_gateway_rows(Call& call, const Object& router, RowSet& rows) {
     });
     if (const std::optional<Ip> gateway = gateway_of(outer->subnet->doc); gateway && !is_replaced)
       rows.add(catalog::static_route(), rows.uuid_for(default_route_role(gateway->text())),
-               config::default_route(*gateway, router_port_name(outer->port->id())),
+               network::default_route(*gateway, router_port_name(outer->port->id())),
                outer->network().contains(*gateway)
                    ? ovsdb::Row()
                    : ovsdb::Row{{"output_port", router_port_name(outer->port->id())}},
@@ -199,7 +199,7 @@ void add_gateway_rows(Call& call, const Object& router, RowSet& rows) {
     for (const RouterAddress& inner : addresses)
       if (!inner.is_external() && !inner.ip.v6)
         rows.add(catalog::nat(), rows.uuid_for("snat " + inner.network().text()),
-                 config::snat_rule(outer->ip, inner.network()), {}, router.row);
+                 network::snat_rule(outer->ip, inner.network()), {}, router.row);
   }
 }
 
@@ -214,7 +214,7 @@ void add_router_rows(Call& call, const Object* before, const Object* after, RowS
   rows.add_main(*after, {{"enabled", flag(after->doc, "admin_state_up")}},
                 {{"name", "router-" + after->id()}});
   TextMap options = call.settings.provider.defaults.router_options;
-  options.merge(config::router_options());
+  options.merge(network::router_options());
   rows.set_default_options(after->row, options);
   for (const Json& route : after->doc.at("routes"))
     rows.add(catalog::static_route(), rows.uuid_for(to_text(route)),

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "catalog/catalog.h"
-#include "config/sugar/security_acls.h"
+#include "network/recipes/security_acls.h"
 #include "serve/networking/quotas.h"
 
 // A security group is a port group with default drops, as in the configuration. Its rules are objects of
@@ -90,11 +90,11 @@ void present_security_group(Call& call, const Object& group, Json& shown) {
 void add_default_drops(const std::string& name, const Uuid& group, RowSet& rows) {
   for (const bool is_ingress : {true, false})
     rows.add(catalog::acl(), rows.uuid_for(is_ingress ? "ingress.drop" : "egress.drop"),
-             config::security_acl(name, is_ingress, config::kDropPriority, "ip", "drop"), {}, group);
-  rows.add(
-      catalog::acl(), rows.uuid_for("egress.dhcp"),
-      config::security_acl(name, false, config::kInfrastructurePriority, config::dhcp_requests({}), "allow"),
-      {}, group);
+             network::security_acl(name, is_ingress, network::kDropPriority, "ip", "drop"), {}, group);
+  rows.add(catalog::acl(), rows.uuid_for("egress.dhcp"),
+           network::security_acl(name, false, network::kInfrastructurePriority, network::dhcp_requests({}),
+                                 "allow"),
+           {}, group);
 }
 
 void add_security_group_rows(Call& call, const Object* /*before*/, const Object* after, RowSet& rows) {
@@ -241,7 +241,7 @@ void add_closed_group_rows(Call& call, const std::string& name, const RowPlan& e
   rows.set_keys(group, "external_ids", {{"ovirt_sec_group_name", name}, {"ovirt_revision_number", "1"}});
   for (const bool is_ingress : {true, false})
     rows.add(catalog::acl(), rows.uuid_for(is_ingress ? "ingress.drop" : "egress.drop"),
-             in_stage_of(true, config::security_acl(name, is_ingress, config::kDropPriority, "ip", "drop")),
+             in_stage_of(true, network::security_acl(name, is_ingress, network::kDropPriority, "ip", "drop")),
              {}, group);
 }
 

@@ -9,7 +9,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
-#include "config/sugar/security_acls.h"
+#include "network/recipes/security_acls.h"
 #include "serve/networking/handlers.h"
 #include "serve/networking/security_groups.h"
 
@@ -115,7 +115,7 @@ Outcome<> release_security_rule(Call& call, const Json& rule) {
   return {};
 }
 
-config::RuleServices services_of(const Json& rule) {
+network::RuleServices services_of(const Json& rule) {
   const int first = number(rule, "port_range_min", -1);
   const int last = number(rule, "port_range_max", -1);
   const int protocol = protocol_number(rule).value_or(-1);
@@ -127,7 +127,7 @@ config::RuleServices services_of(const Json& rule) {
         .push_back(first < 0 ? PortRange{1, 65535} : PortRange{first, last});
   else if (protocol >= 0 && !is_icmp(protocol))
     written.protocol = protocol;
-  config::RuleServices services(written);
+  network::RuleServices services(written);
   if (!is_icmp(protocol)) return services;
   const std::string icmp = protocol == kIcmpProtocol ? "icmp4" : "icmp6";
   std::string& term = services.terms.emplace_back(icmp);
@@ -145,7 +145,7 @@ void add_security_rule_rows(Call& call, const Object* /*before*/, const Object* 
     return rows.keep_rows("a security group that it names is missing");
   const bool v6 = rule.at("ethertype") == "IPv6";
   const bool is_ingress = rule.at("direction") == "ingress";
-  config::PeerAddresses peers;
+  network::PeerAddresses peers;
   if (remote != nullptr)
     peers.add_group(v6, port_group_name(call, *remote));
   else
@@ -154,10 +154,10 @@ void add_security_rule_rows(Call& call, const Object* /*before*/, const Object* 
   const bool is_ovirts = is_like_ovirts(call, *group);
   rows.add_main(
       *after,
-      in_stage_of(is_ovirts, config::security_acl(port_group_name(call, *group), is_ingress,
-                                                  is_ovirts ? kOvirtPriority : config::kRulePriority,
-                                                  config::rule_match(is_ingress, peers, services_of(rule)),
-                                                  "allow-related")),
+      in_stage_of(is_ovirts, network::security_acl(port_group_name(call, *group), is_ingress,
+                                                   is_ovirts ? kOvirtPriority : network::kRulePriority,
+                                                   network::rule_match(is_ingress, peers, services_of(rule)),
+                                                   "allow-related")),
       {}, group->row);
 }
 

@@ -6,9 +6,9 @@
 
 #include "base/ip.h"
 #include "catalog/catalog.h"
-#include "checks/paths/routing_table.h"
 #include "network/model.h"
 #include "network/ports.h"
+#include "network/routing_table.h"
 
 namespace kiln::survey::drops {
 namespace {
@@ -23,10 +23,8 @@ PortFinder::PortFinder(const network::Model& model) : model_(model) {
   for (const network::Row& port : model.all(catalog::logical_switch_port())) {
     if (!network::is_host_port(port)) continue;
     std::set<Mac> macs;
-    for (const network::PortAddress& address : network::addresses_of(port)) {
+    for (const network::PortAddress& address : network::addresses_of(port))
       if (address.mac && macs.insert(*address.mac).second) by_mac_.emplace(*address.mac, &port);
-      for (const Prefix& own : address.ips) by_ip_.emplace(std::pair(port.parent, own.address), &port);
-    }
   }
 }
 
@@ -62,15 +60,16 @@ const network::Row* PortFinder::owner(const network::Row& on, const Ip& ip) {
 }
 
 void PortFinder::add_owners(const network::Row& on, const Ip& ip, Rows& owners) const {
-  for (const network::Row* each : model_.segment_of(on))
-    for (auto [at, last] = by_ip_.equal_range({each, ip}); at != last; ++at) owners.insert(at->second);
+  for (const network::Row* port : model_.ports_with(ip))
+    if (is_host_port(*port) && std::ranges::count(model_.segment_of(on), port->parent) > 0)
+      owners.insert(port);
 }
 
 void PortFinder::follow_routes(const network::Row& router, const Ip& ip, Rows& visited, Rows& owners) {
   if (!visited.insert(&router).second) return;
-  const checks::RoutingTable& table = tables_.try_emplace(&router, model_, router).first->second;
+  const network::RoutingTable& table = tables_.try_emplace(&router, model_, router).first->second;
   const auto routes = table.lookup(ip, {}, "");
-  for (const checks::RoutingTable::Entry* route : routes.front()) {
+  for (const network::RoutingTable::Entry* route : routes.front()) {
     if (route->port == nullptr) continue;
     if (const auto* peer = model_.named(catalog::logical_router_port(), network::peer_of(*route->port)))
       follow_routes(*peer->parent, ip, visited, owners);

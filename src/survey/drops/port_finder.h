@@ -3,12 +3,11 @@
 #include <map>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "base/ip.h"
-#include "checks/paths/routing_table.h"
 #include "network/model.h"
+#include "network/routing_table.h"
 #include "survey/drops/acl_log.h"
 
 namespace kiln::survey::drops {
@@ -42,8 +41,7 @@ class PortFinder {
 
   const network::Model& model_;
   std::multimap<Mac, const network::Row*> by_mac_;
-  std::multimap<std::pair<const network::Row*, Ip>, const network::Row*> by_ip_;  ///< by switch and address
-  std::map<const network::Row*, checks::RoutingTable> tables_;                    ///< by router
+  std::map<const network::Row*, network::RoutingTable> tables_;  ///< by router
 };
 
 }  // namespace kiln::survey::drops

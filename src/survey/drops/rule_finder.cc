@@ -9,15 +9,12 @@
 #include <vector>
 
 #include "catalog/catalog.h"
+#include "network/filters.h"
 #include "network/model.h"
 #include "rows/columns.h"
 
 namespace kiln::survey::drops {
 namespace {
-
-bool is_dropping(const std::string& action) {
-  return action == "drop" || action == "reject";
-}
 
 bool is_audit_label(const std::string& label) {
   return label.ends_with("/ingress.would-drop") || label.ends_with("/egress.would-drop");
@@ -82,13 +79,13 @@ RuleFinder::RuleFinder(const network::Model& model) : model_(model) {
 }
 
 std::optional<Origin> RuleFinder::find(const LoggedPacket& packet, Rows ports) {
-  const bool is_drop = is_dropping(packet.verdict);
+  const bool is_drop = network::is_drop(packet.verdict);
   if (!is_drop && (packet.verdict != "allow" || packet.severity != "warning")) return std::nullopt;
   const auto named = by_name_.find(packet.name);
   Rows acls = named == by_name_.end() ? Rows() : named->second;
   std::erase_if(acls, [&](const network::Row* acl) {
     return (acl->text("direction") == "to-lport") != packet.is_ingress ||
-           (is_drop ? !is_dropping(acl->text("action")) : !is_audit_label(acl->label())) ||
+           (is_drop ? !network::drops(*acl) : !is_audit_label(acl->label())) ||
            (packet.name.empty() && !acl->flag("log"));
   });
   if (!is_drop && acls.empty() && !is_audit_label(packet.name)) return std::nullopt;
@@ -149,7 +146,7 @@ void RuleFinder::narrow_by_port(bool is_unnamed, Rows& acls, Rows& ports) {
 Rule RuleFinder::describe(const LoggedPacket& packet, const Rows& acls) const {
   Rule rule{.label = packet.name.empty() ? "<unnamed>" : packet.name,
             .log_name = packet.name,
-            .action = is_dropping(packet.verdict) ? packet.verdict : "would-drop",
+            .action = network::is_drop(packet.verdict) ? packet.verdict : "would-drop",
             .is_ingress = packet.is_ingress,
             .status = model_.is_complete() ? RuleStatus::deleted : RuleStatus::unknown};
   if (acls.empty()) {
@@ -186,7 +183,7 @@ std::vector<const network::Row*> RuleFinder::dropping_acls() const {
   Rows found;
   for (const auto& [name, acls] : by_name_)
     for (const network::Row* acl : acls)
-      if (is_dropping(acl->text("action")) || is_audit_label(acl->label())) found.push_back(acl);
+      if (network::is_drop(acl->text("action")) || is_audit_label(acl->label())) found.push_back(acl);
   return found;
 }
 

@@ -35,7 +35,7 @@ const Answers& Exchanges::resolve(const Injection& at, const NeighbourRequest& r
   const checks::Frame frame{
       .source_mac = request.source_mac,
       .vlan = request.vlan,
-      .source = request.source.value_or(target.v6 ? checks::link_local_of(request.source_mac) : Ip{}),
+      .source = request.source.value_or(target.v6 ? network::link_local_of(request.source_mac) : Ip{}),
       .destination = target};
   const std::string address = hexadecimal(to_bytes(target.value, target.width() / 8));
   // An advertisement may lack the option with the MAC address. A host may answer an ARP probe by broadcast.

@@ -4,9 +4,9 @@
 #include <set>
 #include <utility>
 
-#include "base/number.h"
 #include "catalog/catalog.h"
 #include "model/bgp.h"
+#include "network/host_settings.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 
@@ -34,7 +34,7 @@ std::vector<Guest> guests_on(const resources::Context& context, const std::vecto
       if (guest.is_namespace())
         guest.mtu = guest.workload->mtu;
       else if (const network::Row* dhcp = model.reference(*port, "dhcpv4-options"))
-        guest.mtu = number_in<int>(dhcp->option("mtu")).value_or(0);
+        guest.mtu = dhcp_offer(*dhcp).mtu.value_or(0);
       guests.push_back(std::move(guest));
       ++interfaces_of[port];
     }

@@ -11,7 +11,9 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "network/address_owners.h"
+#include "network/filters.h"
 #include "network/ports.h"
+#include "network/translations.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/workload_unit.h"
@@ -89,8 +91,8 @@ void judge_unmanaged_routes(const network::Model& model, const GuestNamespace& i
   if (links.empty() || join(inside.lines, "\n").contains("gateway ")) return;
   for (const network::Link& link : links)
     for (const auto& [outside, nat] : model.nat_of(link.router()))
-      if (const auto ip = Ip::parse(nat->text("logical-ip"));
-          ip && nat->text("type") != "snat" && inside.has_address(*ip))
+      if (const auto rule = read_nat(*nat);
+          rule && rule->is_inbound && inside.has_address(rule->internal.address))
         return found.warn(inside.guest->subject(),
                           inside.text() + " has no default route, so it cannot answer at " + outside.text(),
                           "give the guest a default route through its router");
@@ -151,8 +153,7 @@ void judge_other_link(const network::Model& model, const GuestNamespace& inside,
 std::set<const network::Row*> tcp_servers(const network::Model& model) {
   std::set<const network::Row*> servers;
   const auto admits_tcp = [](const network::Row& acl) {
-    return acl.text("direction") == "to-lport" && acl.text("action").starts_with("allow") &&
-           acl.text("match").contains("tcp.dst");
+    return acl.text("direction") == "to-lport" && allows(acl) && acl.text("match").contains("tcp.dst");
   };
   for (const network::Row& group : model.all(catalog::port_group()))
     if (std::ranges::any_of(model.children(group, catalog::acl()), admits_tcp))

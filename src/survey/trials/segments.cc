@@ -3,13 +3,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/address.h"
 #include "base/number.h"
 #include "catalog/catalog.h"
-#include "checks/paths/routing_table.h"
 #include "health/live_network.h"
 #include "network/address_owners.h"
+#include "network/host_settings.h"
 #include "network/ports.h"
+#include "network/routing_table.h"
+#include "network/translations.h"
 #include "resources/nb/rows.h"
 
 namespace kiln::survey {
@@ -23,8 +24,8 @@ class SegmentFinder {
     node_of_port_[guest.port->name()] = guest.node->name;
     Segment* const segment = segment_of(*guest.port->parent);
     const network::Row* dhcp = model_.reference(*guest.port, "dhcpv4-options");
-    if (const auto router = dhcp == nullptr ? std::nullopt : Ip::parse(dhcp->option("router"));
-        segment && router)
+    if (segment == nullptr || dhcp == nullptr) return;
+    if (const std::optional<Ip> router = dhcp_offer(*dhcp).router)
       add_user(*segment, *guest.port->parent, guest.node->name, true, {*router}, guest.mtu);
   }
 
@@ -34,7 +35,7 @@ class SegmentFinder {
     const network::Row* router =
         port != nullptr ? port->parent : model_.named(catalog::logical_router(), gateway.router);
     if (router == nullptr) return;
-    const checks::RoutingTable routes(model_, *router);
+    const network::RoutingTable routes(model_, *router);
     for (const network::Link& link : model_.links_of(*router)) {
       Segment* const segment = segment_of(*link.on);
       if (segment == nullptr || !link.is_enabled() || (port != nullptr && port != link.router_port)) continue;
@@ -42,7 +43,7 @@ class SegmentFinder {
       const int mtu = number_in<int>(link.router_port->option("gateway_mtu")).value_or(0);
       std::set<Ip> hops;
       // Only static routes count: the table has a placeholder for the routes that BGP learns.
-      for (const checks::RoutingTable::Entry& route : routes.entries())
+      for (const network::RoutingTable::Entry& route : routes.entries())
         if (route.row != nullptr && route.port == link.router_port && route.next_hop)
           hops.insert(*route.next_hop);
       for (const std::string& chassis : gateway.candidates)
@@ -108,9 +109,7 @@ class SegmentFinder {
     };
     for (const Ip& ip : network::ips_of(*link.router_port)) add(ip, link.router_port);
     for (const auto& [ip, nat] : model_.nat_of(link.router())) add(ip, nat);
-    for (const network::Row* balancer : model_.load_balancers_of(link.router()))
-      for (const auto& [vip, backends] : balancer->map("vips"))
-        if (const auto endpoint = Endpoint::parse(vip)) add(*Ip::parse(endpoint->address.text), balancer);
+    for (const network::Translation& vip : vips_on(model_, link.router())) add(vip.outer.ip, vip.row);
   }
 
   const network::Model& model_;

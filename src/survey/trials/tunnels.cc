@@ -13,6 +13,7 @@
 #include "health/works.h"
 #include "health/works_parts.h"
 #include "model/silence.h"
+#include "network/row.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "survey/trials/guests.h"
@@ -248,7 +249,7 @@ class TunnelTrial {
         const std::string key = options.at("in_key").value_or(options.at("key").value_or("flow"));
         if (peer != by_ip.end() && key != "flow" && options.at("dst_port").value_or("6081") == "6081" &&
             std::ranges::count(node->encap.types, "geneve") > 0 && text_in(row, "type") == "geneve" &&
-            !health::is_meant(row))
+            !network::has_meant_mark(row))
           tunnels_.warn(
               node->name,
               fmt::format(

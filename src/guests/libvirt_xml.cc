@@ -1,10 +1,10 @@
-#include "cli/libvirt_xml.h"
+#include "guests/libvirt_xml.h"
 
 #include <pugixml.hpp>
 #include <sstream>
 #include <string_view>
 
-namespace kiln::cli {
+namespace kiln::guests {
 namespace {
 
 void set_attribute(pugi::xml_node element, const char* name, const std::string& value) {
@@ -58,4 +58,4 @@ std::string interface_xml(const VirtualInterface& interface) {
   return xml_text(document);
 }
 
-}  // namespace kiln::cli
+}  // namespace kiln::guests

@@ -6,7 +6,7 @@
 
 /// The `<interface>` element of a libvirt domain.
 
-namespace kiln::cli {
+namespace kiln::guests {
 
 /// Connects the device in this XML to br-int, as the logical port `port`. Another device stays as it is.
 Result<std::string> connect_interface(const std::string& xml, const std::string& port);
@@ -19,4 +19,4 @@ struct VirtualInterface {
 };
 std::string interface_xml(const VirtualInterface& interface);
 
-}  // namespace kiln::cli
+}  // namespace kiln::guests

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-namespace kiln::cli {
+namespace kiln::guests {
 
 /// A string in the syntax of ovs-vsctl(8).
 std::string ovsdb_string(const std::string& text);
@@ -14,4 +14,4 @@ std::string ovsdb_string(const std::string& text);
 std::vector<std::string> interface_settings(const std::string& port,
                                             std::vector<std::pair<std::string, std::string>> ids);
 
-}  // namespace kiln::cli
+}  // namespace kiln::guests

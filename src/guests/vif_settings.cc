@@ -1,11 +1,11 @@
-#include "cli/vif_settings.h"
+#include "guests/vif_settings.h"
 
 #include <nlohmann/json.hpp>
 #include <string>
 #include <utility>
 #include <vector>
 
-namespace kiln::cli {
+namespace kiln::guests {
 
 std::string ovsdb_string(const std::string& text) {
   return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
@@ -21,4 +21,4 @@ std::vector<std::string> interface_settings(const std::string& port,
   return settings;
 }
 
-}  // namespace kiln::cli
+}  // namespace kiln::guests

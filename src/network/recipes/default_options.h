@@ -26,7 +26,7 @@
 /// - `arp_proxy`: each uses it for a special case, such as routed addresses without a router.
 /// - Ports of type `virtual` (Neutron, Kube-OVN): see shared_addresses.cc.
 
-namespace kiln::config {
+namespace kiln::network {
 
 /// Learned neighbours expire, so a next hop that changes its MAC address is found again. ARP requests between
 /// other hosts create no MAC bindings.
@@ -59,4 +59,4 @@ inline TextMap announcement_options(bool has_private_vips) {
   return options;
 }
 
-}  // namespace kiln::config
+}  // namespace kiln::network

@@ -9,12 +9,14 @@
 #include "model/row.h"
 #include "model/security_group.h"
 #include "model/traffic.h"
+#include "network/row.h"
+#include "network/translations.h"
 
 /// The ACLs of a security group. `[security-groups]` and the network provider share them. Each group has its
 /// own default drop, and rules are above all drops, so a port in several groups may do what any of them
 /// allows.
 
-namespace kiln::config {
+namespace kiln::network {
 
 // The ACLs of a group in audit mode are below all others, so they change no verdict.
 inline constexpr int kWouldDropPriority = 0;
@@ -42,6 +44,11 @@ struct RuleServices {
   void add_ports(const char* protocol, const std::vector<PortRange>& ranges);
 };
 
+/// True if the rule allows this protocol and port to its peers. A port of 0 stands for any service.
+bool admits_service(const SecurityRule& rule, Protocol protocol, int port);
+/// True if an ACL of a security group at this priority may decide a packet before `acl` does.
+bool may_be_overridden(const Row& acl, int priority);
+
 /// The constants that the peers of a rule stand for. Sources are matched by address, because `inport` is lost
 /// at a router.
 struct PeerAddresses {
@@ -66,4 +73,4 @@ RowValues filter_acl(bool is_ingress, int priority, const std::string& match, co
 RowValues security_acl(const std::string& group, bool is_ingress, int priority, const std::string& match,
                        const char* action);
 
-}  // namespace kiln::config
+}  // namespace kiln::network

@@ -1,4 +1,4 @@
-#include "cli/netavark.h"
+#include "guests/netavark.h"
 
 #include <gtest/gtest.h>
 
@@ -7,14 +7,14 @@
 #include <utility>
 #include <vector>
 
+#include "base/files_for_test.h"
 #include "catalog/catalog.h"
-#include "cli/world_for_test.h"
 #include "config/load.h"
 #include "network/model.h"
 #include "resources/podman/network_files.h"
 #include "resources/podman/podman.h"
 
-namespace kiln::cli::netavark_test {
+namespace kiln::guests::netavark_test {
 namespace {
 
 using nlohmann::json;
@@ -197,4 +197,4 @@ TEST(Netavark, only_info_works_without_root) {
 }
 
 }  // namespace
-}  // namespace kiln::cli::netavark_test
+}  // namespace kiln::guests::netavark_test

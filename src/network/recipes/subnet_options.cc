@@ -1,17 +1,13 @@
-#include "config/sugar/subnet_options.h"
+#include "network/recipes/subnet_options.h"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <string>
 
-#include "config/sugar/wiring.h"
 #include "model/row.h"
+#include "network/recipes/match_text.h"
 
-namespace kiln::config {
-
-std::optional<int> announced_mtu(const RowSpec& on) {
-  const auto& given = std::get<std::optional<int>>(on.at("mtu"));
-  return given || !on.text("physnet").empty() ? given : std::optional(kOverlayMtu);
-}
+namespace kiln::network {
 
 TextMap SubnetOptions::dhcp() const {
   TextMap options;
@@ -39,4 +35,14 @@ TextMap SubnetOptions::router_advertisements() const {
   return settings;
 }
 
-}  // namespace kiln::config
+std::string reverse_dns_name(const Ip& ip) {
+  const int bits = ip.v6 ? 4 : 8;
+  std::string name;
+  for (int shift = 0; shift < ip.width(); shift += bits) {
+    const auto part = static_cast<unsigned>(ip.value >> shift & low_bits(bits));
+    name += ip.v6 ? fmt::format("{:x}.", part) : std::to_string(part) + '.';
+  }
+  return name + (ip.v6 ? "ip6.arpa" : "in-addr.arpa");
+}
+
+}  // namespace kiln::network

@@ -1,4 +1,4 @@
-#include "checks/paths/routing_table.h"
+#include "network/routing_table.h"
 
 #include <algorithm>
 #include <map>
@@ -6,28 +6,28 @@
 #include "catalog/catalog.h"
 #include "network/ports.h"
 
-namespace kiln::checks {
+namespace kiln::network {
 
-RoutingTable::RoutingTable(const network::Model& model, const network::Row& router) {
-  for (const network::Row& port : model.children(router, catalog::logical_router_port()))
+RoutingTable::RoutingTable(const Model& model, const Row& router) {
+  for (const Row& port : model.children(router, catalog::logical_router_port()))
     for (const Prefix& own : port.flag("enabled") ? networks_of(port) : std::vector<Prefix>())
       entries_.push_back({own.network(), &port});
-  for (const network::Row& route : model.children(router, catalog::static_route())) {
+  for (const Row& route : model.children(router, catalog::static_route())) {
     const auto prefix = Prefix::parse(route.text("ip-prefix"));
     const auto next_hop = Ip::parse(route.text("nexthop"));
-    const network::Row* port = model.named(catalog::logical_router_port(), route.text("output-port"));
+    const Row* port = model.named(catalog::logical_router_port(), route.text("output-port"));
     if (port == nullptr && next_hop) port = port_for(*next_hop);
     if (prefix && (port != nullptr || route.text("nexthop") == "discard"))
       entries_.push_back({prefix->network(), port, next_hop, &route, route.text("policy") == "src-ip",
                           route.text("route-table")});
   }
   // The sandbox gives a router that speaks BGP default routes instead.
-  for (const network::Row& port : model.children(router, catalog::logical_router_port()))
+  for (const Row& port : model.children(router, catalog::logical_router_port()))
     if (router.option("dynamic-routing") == "true" && !port.option("routing-protocol-redirect").empty())
       for (const bool v6 : {false, true}) entries_.push_back({{{v6, 0}, 0}, &port, Ip::parse("fe80::1")});
 }
 
-const network::Row* RoutingTable::port_for(const Ip& neighbour) const {
+const Row* RoutingTable::port_for(const Ip& neighbour) const {
   for (const Entry& entry : entries_)
     if (entry.row == nullptr && !entry.next_hop && entry.prefix.contains(neighbour)) return entry.port;
   return nullptr;
@@ -61,4 +61,4 @@ std::vector<std::vector<const RoutingTable::Entry*>> RoutingTable::lookup(const 
   return groups;
 }
 
-}  // namespace kiln::checks
+}  // namespace kiln::network

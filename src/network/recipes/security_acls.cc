@@ -1,16 +1,19 @@
-#include "config/sugar/security_acls.h"
+#include "network/recipes/security_acls.h"
 
 #include <fmt/format.h>
+#include <netinet/in.h>
 
+#include <algorithm>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "base/text.h"
-#include "config/sugar/wiring.h"
+#include "network/filters.h"
+#include "network/recipes/match_text.h"
 
-namespace kiln::config {
+namespace kiln::network {
 
 std::string any_of_terms(const std::vector<std::string>& terms) {
   if (terms.size() == 1) return terms.front();
@@ -63,6 +66,20 @@ void RuleServices::add_ports(const char* protocol, const std::vector<PortRange>&
   if (!texts.empty()) words.push_back(fmt::format("{}:{}", protocol, join(texts, ",")));
 }
 
+bool admits_service(const SecurityRule& rule, Protocol protocol, int port) {
+  const auto admits = [&](Protocol of, int number, const std::vector<PortRange>& ranges) {
+    const auto contains = [&](const PortRange& range) { return range.first <= port && port <= range.last; };
+    return protocol == of && (rule.protocol == number || std::ranges::any_of(ranges, contains));
+  };
+  return port == 0 || RuleServices(rule).terms.empty() || admits(Protocol::tcp, IPPROTO_TCP, rule.tcp) ||
+         admits(Protocol::udp, IPPROTO_UDP, rule.udp) || admits(Protocol::sctp, IPPROTO_SCTP, rule.sctp);
+}
+
+bool may_be_overridden(const Row& acl, int priority) {
+  const Rank rank = rank_of(acl);
+  return rank.stage != Stage::from_port && !rank.precedes({rank.stage, 0, priority});
+}
+
 std::string PeerAddresses::term(const char* field) const {
   std::vector<std::string> terms;
   for (const bool v6 : {false, true}) {
@@ -100,4 +117,4 @@ RowValues security_acl(const std::string& group, bool is_ingress, int priority, 
                     fmt::format("{} == @{} && {}", is_ingress ? "outport" : "inport", group, match), action);
 }
 
-}  // namespace kiln::config
+}  // namespace kiln::network

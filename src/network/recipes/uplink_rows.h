@@ -9,7 +9,7 @@
 
 /// The rows that connect a router to a physical network. The shorthands and the network provider share them.
 
-namespace kiln::config {
+namespace kiln::network {
 
 inline RowValues localnet_port(const std::string& physnet, std::optional<int> vlan) {
   return {{"type", "localnet"},
@@ -34,4 +34,4 @@ inline RowValues floating_ip_rule(const Ip& external, const Ip& internal) {
   return {{"type", "dnat_and_snat"}, {"external-ip", external.text()}, {"logical-ip", internal.text()}};
 }
 
-}  // namespace kiln::config
+}  // namespace kiln::network

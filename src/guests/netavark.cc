@@ -1,4 +1,4 @@
-#include "cli/netavark.h"
+#include "guests/netavark.h"
 
 #include <fmt/format.h>
 
@@ -14,15 +14,14 @@
 #include "base/ip.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "cli/version.h"
-#include "cli/vif_settings.h"
 #include "config/decoding/format.h"
+#include "guests/vif_settings.h"
 #include "pki/digest.h"
 #include "resources/podman/network_files.h"
 #include "resources/podman/podman.h"
 #include "transport/vif_script.h"
 
-namespace kiln::cli {
+namespace kiln::guests {
 namespace {
 
 using resources::ContainerPort;
@@ -201,7 +200,7 @@ Result<std::string> answer_netavark(const std::vector<std::string>& words, const
   const auto is = [&](const char* verb, std::size_t count) {
     return words.size() == count && words[0] == verb;
   };
-  if (is("info", 1)) return netavark_line({{"version", kiln_version()}, {"api_version", "1.0.0"}});
+  if (is("info", 1)) return netavark_line({{"version", host.version}, {"api_version", "1.0.0"}});
   if (!is("create", 1) && !is("sweep", 1) && !is("setup", 2) && !is("teardown", 2))
     return fail(ErrorCode::precondition,
                 "expected `info`, `create`, `sweep`, `setup NETNS` or `teardown NETNS`");
@@ -222,4 +221,4 @@ std::string netavark_error(const Error& error) {
   return netavark_line({{"error", error.text()}});
 }
 
-}  // namespace kiln::cli
+}  // namespace kiln::guests

@@ -10,14 +10,7 @@
 /// What DHCP and router advertisements announce in a subnet. The shorthand `subnet` and the network provider
 /// share this.
 
-namespace kiln::config {
-
-/// Leaves room for Geneve on an underlay with an MTU of 1500, and is the default of workloads.
-inline constexpr int kOverlayMtu = 1400;
-inline constexpr int kEthernetMtu = 1500;
-
-/// The MTU that a switch with `subnet` announces. On a physical network there is none by default.
-std::optional<int> announced_mtu(const RowSpec& on);
+namespace kiln::network {
 
 struct SubnetOptions {
   Ip server;  ///< the address of the DHCP server
@@ -34,4 +27,7 @@ struct SubnetOptions {
   TextMap router_advertisements() const;
 };
 
-}  // namespace kiln::config
+/// The name of the address's PTR record: 10.0.0.7 → "7.0.0.10.in-addr.arpa".
+std::string reverse_dns_name(const Ip& ip);
+
+}  // namespace kiln::network

@@ -1,0 +1,162 @@
+#include <algorithm>
+#include <cstddef>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/visible_text.h"
+#include "match/expression.h"
+#include "match/parse.h"
+#include "network/filters.h"
+#include "network/rules.h"
+
+// Unmanaged ACLs that block a managed port, or that open what a managed ACL drops. The ACLs of a port group
+// apply to every switch on which the group has a port; only their matches restrict them to the group. Apart
+// from that restriction, matches are not compared.
+
+namespace kiln::network {
+namespace {
+
+using AclList = std::vector<const Row*>;
+
+bool is_configured_row(const Row* row) {
+  return row->manager() == Manager::configuration;
+}
+
+/// The plan removes the unmanaged ACLs of an exclusive switch or port group.
+bool is_suspect(const Row& acl) {
+  const RowSpec* holder = acl.parent->spec();
+  return !is_configured_row(&acl) && !acl.is_meant() && (holder == nullptr || !holder->flag("exclusive"));
+}
+
+class UnmanagedAcls {
+ public:
+  explicit UnmanagedAcls(Report& report) : report_(report), model_(report.model) {}
+
+  void check_switch(const Row& on, const AclList& acls) {
+    AclList of_managed_ports = acls;
+    std::erase_if(of_managed_ports, [&](const Row* acl) { return !reaches_managed_port(*acl, on); });
+    if (drops_by_default(model_) && !of_managed_ports.empty()) check_default_drop(on);
+    for (const Row* acl : of_managed_ports)
+      if (is_suspect(*acl) && drops(*acl)) check_drop(on, *acl, of_managed_ports);
+    for (const Row* acl : acls)
+      if (is_suspect(*acl) && !drops(*acl) && !opening_.contains(acl->uuid)) check_allow(on, *acl, acls);
+  }
+
+  /// oVirt's provider adds its rules without a mark.
+  void check_provider_groups() {
+    for (const Row& acl : model_.all(catalog::acl()))
+      if (acl.manager() == Manager::other && acl.parent->manager() == Manager::provider && !drops(acl) &&
+          !acl.is_meant() && acl.column("external_ids").find("ovirt_port_group_id") == nullptr)
+        add(*acl.parent, acl, "an unmanaged ACL allows traffic that none of its rules does");
+  }
+
+ private:
+  void check_default_drop(const Row& on) {
+    if (model_.desired()->global.options.contains(kDefaultDropOption) ||
+        report_.environment->is_default_drop_meant)
+      return;
+    report_.problem(
+        "unmanaged-acl", on, kDefaultDropOption,
+        fmt::format("options:{} of NB_Global is true, and {} has ACLs: traffic that no ACL allows is "
+                    "dropped",
+                    kDefaultDropOption, on.name()),
+        fmt::format("if no switch relies on this to block traffic, run `ovn-nbctl remove NB_Global . "
+                    "options {}`{}",
+                    kDefaultDropOption, or_meant("NB_Global .")));
+  }
+
+  /// A drop that follows an allow is the end of a policy.
+  void check_drop(const Row& on, const Row& drop, const AclList& acls) {
+    const auto comes_first = [rank = rank_of(drop)](const Row* acl) {
+      return allows(*acl) && rank_of(*acl).precedes(rank);
+    };
+    if (std::ranges::none_of(acls, comes_first))
+      add(on, drop,
+          fmt::format("an unmanaged ACL on {}{} drops traffic, and no allow rule comes before it",
+                      drop.parent == &on ? "" : "port group ", drop.parent->name()));
+  }
+
+  void check_allow(const Row& on, const Row& allow, const AclList& acls) {
+    const auto overridden = std::ranges::find_if(acls, [&](const Row* acl) {
+      return drops(*acl) && may_override(allow, *acl) && acl->spec() != nullptr;
+    });
+    const bool is_default = overridden == acls.end();
+    if ((is_default && !drops_by_default(model_)) || spares_managed_ports(allow)) return;
+    opening_.insert(allow.uuid);
+    add(is_default ? on : **overridden, allow,
+        fmt::format("an unmanaged ACL on {} {} allows traffic that {} would drop", allow.parent->kind->one,
+                    allow.parent->name(), is_default ? "options:default_acl_drop" : "this ACL"));
+  }
+
+  void add(const Row& harmed, const Row& acl, const std::string& effect) {
+    constexpr std::size_t kLongestText = 160;
+    const std::string text = describe_acl(acl);
+    report_
+        .problem("unmanaged-acl", harmed, acl.uuid.text(),
+                 fmt::format("{}: {}{}", effect, utf8_prefix(text, kLongestText),
+                             text.size() > kLongestText ? "..." : ""),
+                 fmt::format("run `ovn-nbctl remove {} acls {}`{}", acl.parent->record(), acl.uuid.text(),
+                             or_meant(acl.record())))
+        .about(acl.uuid.text());
+  }
+
+  bool reaches_managed_port(const Row& acl, const Row& on) {
+    if (acl.parent == &on) return true;
+    const auto [switches, is_new] = with_managed_member_.try_emplace(acl.parent);
+    for (const Row* port : is_new ? model_.references(*acl.parent, "ports") : AclList())
+      if (is_configured_row(port)) switches->second.insert(port->parent);
+    return switches->second.contains(&on);
+  }
+
+  bool spares_managed_ports(const Row& acl) const {
+    const match::Parsed parsed = match::parse(acl.text("match"));
+    return parsed.expression &&
+           selects_only_unmanaged(*parsed.expression,
+                                  rank_of(acl).stage == Stage::to_port ? "outport" : "inport");
+  }
+
+  bool selects_only_unmanaged(const match::Expression& expression, const std::string& field) const {
+    const auto recurse = [&](const match::Expression& operand) {
+      return selects_only_unmanaged(operand, field);
+    };
+    if (expression.kind == match::Expression::Kind::all)
+      return std::ranges::any_of(expression.operands, recurse);
+    if (expression.kind == match::Expression::Kind::any)
+      return std::ranges::all_of(expression.operands, recurse);
+    const match::Comparison& test = expression.comparison;
+    return expression.kind == match::Expression::Kind::comparison && test.field == field &&
+           test.op == match::Operator::equal &&
+           std::ranges::all_of(test.constants, [&](const match::Constant& one) { return is_unmanaged(one); });
+  }
+
+  bool is_unmanaged(const match::Constant& ports) const {
+    const bool is_port = ports.kind == match::Constant::Kind::string;
+    if (!is_port && ports.kind != match::Constant::Kind::port_group) return false;
+    const Row* row =
+        model_.named(is_port ? catalog::logical_switch_port() : catalog::port_group(), ports.name);
+    if (is_port) return row != nullptr && !is_configured_row(row);
+    return row == nullptr || std::ranges::none_of(model_.references(*row, "ports"), is_configured_row);
+  }
+
+  Report& report_;
+  const Model& model_;
+  std::set<Uuid> opening_;                                          ///< the allows that are reported
+  std::map<const Row*, std::set<const Row*>> with_managed_member_;  ///< switches, by port group
+};
+
+}  // namespace
+
+void check_unmanaged_acls(Report& report) {
+  const Model& model = report.model;
+  if (!model.is_complete() || model.desired() == nullptr || report.environment == nullptr) return;
+  if (!drops_by_default(model) && std::ranges::none_of(model.all(catalog::acl()), is_suspect) &&
+      std::ranges::none_of(model.all(catalog::switch_acl()), is_suspect))
+    return;
+  UnmanagedAcls rule(report);
+  for (const auto& [on, acls] : acls_by_switch(model))
+    if (on->spec() != nullptr) rule.check_switch(*on, acls);
+  if (model.desired()->provider.is_configured()) rule.check_provider_groups();
+}
+
+}  // namespace kiln::network

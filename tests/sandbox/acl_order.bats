@@ -1,0 +1,123 @@
+# shellcheck shell=bash disable=SC2154
+#
+# Each command judges ACLs in the order in which OVN evaluates them. ovn-trace says whether a packet passes.
+
+load sandbox
+
+setup() {
+  own_directory
+  printf '[cluster]\nname = "c"\n[switches.s]\nsubnet = "10.0.1.0/24"\nports.a = { ip = "10.0.1.11" }\nports.b = { ip = "10.0.1.12" }\n' > "$file"
+  kiln sandbox up --ovn 25.03 > /dev/null
+  eval "$(kiln sandbox env)"
+}
+
+with_egress() { # RULE [KEY]
+  sed -i 's/^ports.a = {/& security-groups = ["g"],/' "$file"
+  printf '[security-groups.g]\negress = [{ %s }]\n%s\n' "$1" "${2:-}" >> "$file"
+}
+
+# Prints "passes" or "dropped" for SSH from a to b.
+ssh_is() {
+  local a b
+  a=$(ovn-nbctl lsp-get-addresses s-a) b=$(ovn-nbctl lsp-get-addresses s-b)
+  ovn-nbctl --wait=sb sync
+  ovn-trace --minimal --ct=new --ct=new --ct=new s "inport == \"s-a\" && eth.src == ${a% *} && eth.dst == ${b% *} &&
+    ip4.src == ${a#* } && ip4.dst == ${b#* } && ip.ttl == 64 && tcp.dst == 22" > trace
+  if grep -q 'output("s-b")' trace; then echo passes; else echo dropped; fi
+}
+
+fails_for_the_drop() {
+  [ "$(ssh_is)" = dropped ]
+  run -1 kiln status --sandbox
+  shows "an unmanaged ACL on s drops traffic*unhealthy"
+  run -2 kiln doctor --sandbox
+  run -1 kiln apply --sandbox --yes
+}
+
+@test "an allow after load balancing does not excuse an unmanaged drop before it" {
+  with_egress 'tcp = 22' 'allow-dns = "any"'
+  run -0 kiln apply --sandbox --yes
+  [ "$(ssh_is)" = passes ]
+  ovn-nbctl acl-add s from-lport 500 ip drop
+  fails_for_the_drop
+}
+
+@test "an allow in a later tier does not excuse an unmanaged drop" {
+  echo 'acls.ok = { direction = "to-lport", priority = 2000, tier = 1, match = "ip", action = "allow" }' >> "$file"
+  run -0 kiln apply --sandbox --yes
+  [ "$(ssh_is)" = passes ]
+  ovn-nbctl acl-add s to-lport 1000 ip drop
+  fails_for_the_drop
+}
+
+@test "an unmanaged allow fails apply only in the stage of the drop" {
+  with_egress 'tcp = 443' 'allow-dns = "any"'
+  run -0 kiln apply --sandbox --yes
+  ovn-nbctl acl-add s from-lport 2000 ip allow
+  [ "$(ssh_is)" = dropped ]
+  run -0 kiln apply --sandbox --yes
+  run -0 kiln status --sandbox -v
+  shows "ACL on s: allow, priority 2000, from-lport"
+  ovn-nbctl acl-del s from-lport 2000 ip -- --apply-after-lb acl-add s from-lport 2000 ip allow
+  [ "$(ssh_is)" = passes ]
+  run -1 kiln apply --sandbox --yes
+  shows "allows traffic that this ACL would drop"
+}
+
+@test "default_acl_drop is a problem only if someone else sets it" {
+  cat >> "$file" << 'TOML'
+acls.ssh = { direction = "to-lport", priority = 1000, match = "tcp.dst == 22", action = "allow-related" }
+acls.out = { direction = "from-lport", priority = 1000, match = "ip", action = "allow-related" }
+TOML
+  cp "$file" without.toml
+  printf '[global]\noptions = { default_acl_drop = "true" }\n' >> "$file"
+  for command in "apply --yes" "apply --yes" status doctor; do
+    # shellcheck disable=SC2086 # a command with its option
+    run -0 kiln $command --sandbox
+  done
+  cp without.toml "$file"
+  run -1 kiln status --sandbox
+  [[ $output != *"ovn-nbctl remove"* ]]
+  run -0 kiln apply --sandbox --yes
+  ovn-nbctl set NB_Global . options:default_acl_drop=true
+  run -1 kiln status --sandbox
+  shows "default_acl_drop of NB_Global is true"
+}
+
+@test "validate and plan warn of a drop that never applies" {
+  cat >> "$file" << 'TOML'
+acls.all = { direction = "to-lport", priority = 2000, match = "tcp", action = "allow" }
+acls.ssh = { direction = "to-lport", priority = 1000, match = "tcp.dst == 22", action = "drop" }
+[safety]
+strict = true
+TOML
+  for command in validate "plan --sandbox" "apply --sandbox --yes"; do
+    # shellcheck disable=SC2086 # a command with its options
+    run -0 kiln $command
+    shows "kiln.toml:8:*warning*never applies*shadowed-acl*kiln.toml:7:"
+    [ "$(grep -c shadowed-acl <<< "$output")" = 1 ]
+  done
+  [ "$(ssh_is)" = passes ]
+  sed -i 's/priority = 1000/priority = 3000/' "$file"
+  run -0 kiln apply --sandbox --yes
+  [[ $output != *shadowed-acl* ]]
+  [ "$(ssh_is)" = dropped ]
+}
+
+@test "generated ACLs are not reported as shadowed" {
+  echo 'acls.all = { direction = "from-lport", priority = 2000, match = "ip", action = "drop", options = { apply-after-lb = "true" } }' >> "$file"
+  with_egress 'tcp = 22' 'allow-dns = "any"'
+  run -0 kiln validate
+  [[ $output != *warning* ]]
+}
+
+@test "only a rule for UDP stands for the open DNS of a group" {
+  cp "$file" plain.toml
+  for rule in 'tcp = 53' 'icmp = true' 'udp = 53' 'protocol = 17'; do
+    cp plain.toml "$file"
+    with_egress "$rule"
+    run -0 kiln validate
+    echo "$rule: $(grep -c open-dns <<< "$output")" >> warned
+  done
+  [ "$(paste -sd, warned)" = 'tcp = 53: 1,icmp = true: 1,udp = 53: 0,protocol = 17: 0' ]
+}
