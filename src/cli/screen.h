@@ -34,6 +34,11 @@ class Screen {
   void talk(const std::string& text);
   /// "kiln: error: …", then the state that things are in now.
   void error(const std::string& text, const std::string& state);
+  /// error() as the last word of a command, which then returns `code`.
+  ExitCode fail(ExitCode code, const std::string& text, const std::string& state = "") {
+    error(text, state);
+    return code;
+  }
   /// What error() and findings() have told since the last call, in short.
   std::string take_error();
   /// Why it ends here, where that is no error: "not approved", and the state.

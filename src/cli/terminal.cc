@@ -13,9 +13,12 @@
 #include "cli/approval.h"
 #include "engine/history/remembered.h"
 #include "engine/safety/safeguards.h"
+#include "render/backup_text.h"
 #include "render/json_text.h"
 #include "render/plan_text.h"
 #include "render/put_off.h"
+#include "render/reboot_text.h"
+#include "render/recovery_text.h"
 #include "render/report_json.h"
 #include "render/report_text.h"
 #include "render/stale.h"
@@ -113,6 +116,22 @@ void Terminal::show(const engine::Planned& planned) {
     screen_.result(text(screen_.out_style()) + '\n');
 }
 
+void Terminal::show_restore(const engine::Backup& backup, const engine::RestorePlan& restore) {
+  tell(render::restore_text(backup, restore, screen_.err_style()));
+}
+
+void Terminal::show_reboot(const planner::RollingReboot& reboot) {
+  tell(render::reboot_text(reboot, screen_.err_style()));
+  question_ = fmt::format("Reboot {} of {}, one at a time? [y/N] ",
+                          count_of(reboot.order.size(), "node", "nodes"), wanted_.desired.cluster.name);
+}
+
+void Terminal::show_recovery(const planner::Recovery& recovery, Database database) {
+  tell(render::recovery_text(recovery, database, screen_.err_style()));
+  question_ = fmt::format("Rebuild {} of {} from the copy on {}? [y/N] ", schema_name(database),
+                          wanted_.desired.cluster.name, recovery.survivors.front().node);
+}
+
 void Terminal::begins(const Plan& plan) {
   // `kiln ca` reports its own changes to the CA directory.
   if (arguments_.command != "ca" && std::ranges::any_of(plan.steps, step_creates_ca)) creates_ca_ = true;
@@ -131,14 +150,15 @@ void Terminal::tell(const std::string& line) {
 }
 
 bool Terminal::approves(const Plan& plan) {
-  const std::string question = render::approval_question(plan);
+  const std::string question = question_.empty() ? render::approval_question(plan) : question_;
   return check_approval(question, arguments_, screen_) == ExitCode::done;
 }
 
 bool Terminal::accepts_loss(const Plan& /*plan*/) {
   const std::string& cluster = wanted_.desired.cluster.name;
-  const char* const loss = arguments_.command == "destroy" ? "Everything listed above will be deleted."
-                                                           : "The lost databases will be recreated empty.";
+  const char* const loss = arguments_.command == "destroy"   ? "Everything listed above will be deleted."
+                           : arguments_.command == "restore" ? "These rows will be replaced."
+                                                             : "The lost databases will be recreated empty.";
   return check_name(cluster, fmt::format("{} Type the cluster name ({}) to confirm: ", loss, cluster),
                     arguments_, screen_) == ExitCode::done;
 }
@@ -166,7 +186,10 @@ ExitCode Terminal::end(const engine::Converged& run) {
     screen_.talk(fmt::format("PARTIAL ({}): {} left out\n", run.plan.part,
                              count_of(run.plan.left_out, "change was", "changes were")));
   // The text of the report lists the remaining changes; its JSON is not for people.
-  end_put_off(run.plan, ExitCode::done, arguments_.json ? std::vector<Change>{} : run.report->changes);
+  if (has_unlisted_deferral(run.plan, arguments_.json ? std::vector<Change>{} : run.report->changes))
+    screen_.talk(render::put_off_text(run.plan, screen_.err_style()));
+  if (const Change* refused = engine::refused_change(run.plan))
+    screen_.error(refused->why, "the rest of the plan does not depend on this change");
   return exit_code_of(run.ending);
 }
 
@@ -196,17 +219,6 @@ ExitCode Terminal::end(const Report& report, const std::vector<Trouble>& told) {
   screen_.result([&] { return render::report_text(report, screen_.out_style(), arguments_.verbose, told); },
                  [&] { return render::json_text(render::report_json(report, world_.own_cpu())); });
   return exit_code_of(engine::ending_of(report));
-}
-
-ExitCode Terminal::end_put_off(const Plan& plan, ExitCode code, const std::vector<Change>& listed) {
-  if (plan.deferred() == 0) return code;
-  if (has_unlisted_deferral(plan, listed)) screen_.talk(render::put_off_text(plan, screen_.err_style()));
-  if (const Change* refused = engine::refused_change(plan)) {
-    screen_.error(refused->why, "the rest of the plan does not depend on this change");
-    return ExitCode::gate_closed;
-  }
-  if (code == ExitCode::done && engine::waits_for_members(plan)) return ExitCode::gate_closed;
-  return code == ExitCode::done ? ExitCode::partly : code;
 }
 
 void Terminal::show_stale(const std::string& plan_id, const std::vector<planner::Stale>& stale,

@@ -21,24 +21,23 @@ class Terminal : public engine::Observer {
   void confirmed(const std::vector<Span>& places) override;
   void found(const Diags& diags) override;
   void show(const engine::Planned& planned) override;
+  void show_restore(const engine::Backup& backup, const engine::RestorePlan& restore) override;
+  void show_reboot(const planner::RollingReboot& reboot) override;
+  void show_recovery(const planner::Recovery& recovery, Database database) override;
   void begins(const Plan& plan) override;
   void goes_on(const std::string& why) override;
   void tell(const std::string& line) override;
   bool approves(const Plan& plan) override;
   bool accepts_loss(const Plan& plan) override;
   bool may_contact(const NodeSpec& node) override;
+  bool has_asked() const override { return screen_.asked() > 0; }
 
   // The last words of a run, each with the exit code that it comes to.
 
   ExitCode end(const engine::Converged& run);
   ExitCode end(const engine::Refusal& refusal);
   /// `told`: troubles that stand right above it.
-  ExitCode end(
-      const Report& report,
-      const std::vector<Trouble>& told = {});  /// Reports the plan's deferred changes, which keep `code` from
-                                               /// being `done`. Those in `listed` are already
-  /// on the screen; the list is printed only if there are others.
-  ExitCode end_put_off(const Plan& plan, ExitCode code, const std::vector<Change>& listed = {});
+  ExitCode end(const Report& report, const std::vector<Trouble>& told = {});
   /// Why the plan is not carried out any more. `is_result`: there will be no other.
   void show_stale(const std::string& plan_id, const std::vector<planner::Stale>& stale, bool is_result);
 
@@ -47,6 +46,7 @@ class Terminal : public engine::Observer {
   const Arguments& arguments_;
   const World& world_;
   Screen& screen_;
+  std::string question_;     ///< replaces the question of an apply, unless it is ""
   bool creates_ca_ = false;  ///< whether a plan of this run has a step that creates the CA
 };
 

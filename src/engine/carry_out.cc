@@ -6,9 +6,7 @@
 #include "engine/history/record.h"
 
 namespace kiln::engine {
-namespace {
 
-/// The report of a run of several rounds: what remains is what the last one says.
 Report joined(Report rounds, Report last) {
   last.steps.insert(last.steps.begin(), rounds.steps.begin(), rounds.steps.end());
   last.rounds.insert(last.rounds.begin(), rounds.rounds.begin(), rounds.rounds.end());
@@ -18,8 +16,6 @@ Report joined(Report rounds, Report last) {
   last.wrote_northbound = last.wrote_northbound || rounds.wrote_northbound;
   return last;
 }
-
-}  // namespace
 
 std::unique_ptr<Journal> open_journal(const Desired& desired, Session& session, Observer& observer) {
   Result<std::unique_ptr<Journal>> journal = session.open_journal(desired);

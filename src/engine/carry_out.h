@@ -14,6 +14,9 @@ struct Proof {
   const Plan* saved = nullptr;  ///< for prove()
 };
 
+/// The report of a run of several rounds. The last one says what remains.
+Report joined(Report rounds, Report last);
+
 /// The steps alone, with a journal, which says that `command` was run.
 Report run_steps(const Plan& plan, const Desired& desired, const std::string& command, Session& session,
                  Observer& observer);

@@ -107,45 +107,34 @@ Ending ending_of_round(const Plan& plan, const Report& report) {
   return all_went && waits_for_members(plan) ? Ending::waits : Ending::partly;
 }
 
-/// Whether a plan that has been shown may begin.
-struct Consent {
-  std::optional<Refusal> refusal = {};
-  bool asked = false;  ///< which took as long as it took
-};
-
-/// Everything that must hold before the first change of any plan, in order: the safety checks, the approval,
-/// the backup of databases that the plan ends, and the lock.
-Consent pass_safeguards(const Plan& plan, const RunInput& desired, const Facts& facts, const Policy& policy,
-                        Session& session, Observer& observer) {
-  Consent consent;
-  const auto refuse = [&](std::optional<Refusal> why) {
-    consent.refusal = std::move(why);
-    return consent.refusal.has_value();
-  };
-  const auto declined = [&](bool (Observer::*agrees)(const Plan&)) {
-    consent.asked = true;
-    return !(observer.*agrees)(plan) && refuse(Refusal{Ending::refused});
-  };
-  if (refuse(check_purge(plan, desired, session, observer))) return consent;
-  const bool loses = policy.everything_goes || (desired.options.new_database && makes_databases(plan));
-  if (loses && !policy.loss_approved && declined(&Observer::accepts_loss)) return consent;
-  if (!policy.everything_goes) {
-    if (refuse(check_last_central(plan))) return consent;
-    if (policy.in_pipeline && refuse(check_committed(desired, facts))) return consent;
-    if (refuse(check_history(plan))) return consent;
-    if (refuse(check_budget(plan, desired, policy.allow_delete))) return consent;
-    if (refuse(check_authority(plan, session.authority()))) {
-      session.audit(authority_event("issue_certificate", plan.cluster, "refused"));
-      return consent;
-    }
-    if (!policy.approved && declined(&Observer::approves)) return consent;
+/// What must hold before the lock is taken, in order: the safety checks, the approval, and the backup of
+/// databases that the plan ends. Sets `asked` if the observer was asked, which may have taken long.
+std::optional<Refusal> pass_safeguards(const Planned& planned, const Policy& policy, Session& session,
+                                       Observer& observer, bool& asked) {
+  const Plan& plan = planned.plan;
+  const RunInput& desired = planned.desired;
+  if (auto refusal = check_purge(plan, desired, session, observer)) return refusal;
+  if (policy.everything_goes || (desired.options.new_database && makes_databases(plan))) {
+    asked = !policy.loss_approved;
+    if (auto refusal = check_loss_accepted(plan, policy, observer)) return refusal;
   }
-  if (policy.everything_goes &&
-      refuse(back_up_destroyed_rows(plan, desired, policy.backups, session, observer)))
-    return consent;
-  if (refuse(back_up_what_ends(plan, desired, policy.backups, session, observer))) return consent;
-  refuse(take_turn(plan, desired, policy, session, observer));
-  return consent;
+  if (policy.everything_goes) {
+    if (auto refusal = back_up_destroyed_rows(plan, desired, policy.backups, session, observer))
+      return refusal;
+    return back_up_what_ends(plan, desired, policy.backups, session, observer);
+  }
+  if (auto refusal = check_last_central(plan)) return refusal;
+  if (auto refusal = policy.in_pipeline ? check_committed(desired, planned.facts) : std::nullopt)
+    return refusal;
+  if (auto refusal = check_history(plan)) return refusal;
+  if (auto refusal = check_budget(plan, desired, policy.allow_delete)) return refusal;
+  if (auto refusal = check_authority(plan, session.authority())) {
+    session.audit(authority_event("issue_certificate", plan.cluster, "refused"));
+    return refusal;
+  }
+  asked = asked || !policy.approved;
+  if (auto refusal = check_approved(plan, policy, observer)) return refusal;
+  return back_up_what_ends(plan, desired, policy.backups, session, observer);
 }
 
 /// The steps of a saved plan that are still to be done. Sets `stale` if the plan no longer fits.
@@ -225,21 +214,21 @@ Converged converge(const RunInput& desired, Session& session, const Policy& poli
       if (auto refusal = check_replacement(plan, desired, observer)) return stop(std::move(*refusal));
     if (auto refusal = checks.examine(*planned)) return stop(std::move(*refusal));
     // From here whoever watches has seen everything that this round will do.
-    Consent consent;
-    if (!plan.steps.empty()) {
-      Policy of_round = policy;
-      of_round.approved = policy.approved || is_approved(plan, shown);
-      consent = pass_safeguards(plan, planned->desired, planned->facts, of_round, session, observer);
-      if (consent.refusal) return stop(std::move(*consent.refusal));
-      // From here nobody else changes anything.
-    } else {
-      give_back_for_the_dead(*planned, policy.command, session);
-    }
+    Policy of_round = policy;
+    of_round.approved = policy.approved || is_approved(plan, shown);
+    bool asked = false;
     planner::Recheck now;
-    const bool moved = session.lease() && round == 1 && session.lease()->moved_since(planned->facts);
-    if (moved || consent.asked || (checks.took_time() && !plan.steps.empty()))
-      now = recheck(plan, planned->desired, session.seams(), session.limits());
-    if (!now.stale.empty()) return stop({.ending = Ending::stale, .stale = std::move(now.stale)});
+    const auto approve = [&] { return pass_safeguards(*planned, of_round, session, observer, asked); };
+    const auto recheck_plan = [&]() -> std::optional<Refusal> {
+      if (plan.steps.empty()) give_back_for_the_dead(*planned, policy.command, session);
+      const bool moved = session.lease() && round == 1 && session.lease()->moved_since(planned->facts);
+      if (moved || asked || (checks.took_time() && !plan.steps.empty()))
+        now = recheck(plan, planned->desired, session.seams(), session.limits());
+      if (now.stale.empty()) return std::nullopt;
+      return Refusal{.ending = Ending::stale, .stale = std::move(now.stale)};
+    };
+    if (auto refusal = admit(plan, planned->desired, {approve, recheck_plan}, policy, session, observer))
+      return stop(std::move(*refusal));
     const Plan fewer = now.satisfied.empty() ? Plan() : planner::without(plan, now.satisfied);
     const Plan& left = now.satisfied.empty() ? plan : fewer;  // of many rows a copy is large
     if (!plan.steps.empty() && left.steps.empty()) {

@@ -11,7 +11,15 @@
 /// Between a run and whoever started it, be that a person at a terminal, a pipeline or a program: what they
 /// say beforehand, what they are shown and asked meanwhile, and how it ends.
 
+namespace kiln::planner {
+struct Recovery;
+struct RollingReboot;
+}  // namespace kiln::planner
+
 namespace kiln::engine {
+
+struct Backup;
+struct RestorePlan;
 
 /// What may be done, said before the run begins.
 struct Policy {
@@ -64,6 +72,9 @@ class Observer {
   virtual void found(const Diags& /*diags*/) {}
   /// All that a round will do, before anybody is asked.
   virtual void show(const Planned& /*planned*/) {}
+  virtual void show_restore(const Backup& /*backup*/, const RestorePlan& /*restore*/) {}
+  virtual void show_reboot(const planner::RollingReboot& /*reboot*/) {}
+  virtual void show_recovery(const planner::Recovery& /*recovery*/, Database /*database*/) {}
   /// From now on hosts are changed, by the steps of this plan.
   virtual void begins(const Plan& /*plan*/) {}
   /// A round is done, and another follows: why.
@@ -77,6 +88,8 @@ class Observer {
   virtual bool accepts_loss(const Plan& /*plan*/) { return false; }
   /// Whether a node may be contacted that nobody but the northbound knows.
   virtual bool may_contact(const NodeSpec& /*node*/) { return false; }
+  /// Whether a person has been asked any question, which may have taken long.
+  virtual bool has_asked() const { return false; }
 };
 
 }  // namespace kiln::engine

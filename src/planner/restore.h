@@ -16,6 +16,8 @@ struct RowsRestored {
   std::size_t updated = 0;
   std::size_t deleted = 0;
   bool operator==(const RowsRestored&) const = default;
+
+  std::size_t count() const { return inserted + updated + deleted; }
 };
 
 /// What makes the rows of a database those of a backup: rows that are as they were are not touched, those

@@ -26,10 +26,4 @@ std::string reboot_text(const planner::RollingReboot& reboot, const Style& style
   return text;
 }
 
-std::string reboot_refusals_text(const planner::RollingReboot& reboot) {
-  std::string text = "cannot reboot any node:";
-  for (const std::string& why : reboot.refusals) text += "\n  - " + one_line(why);
-  return text;
-}
-
 }  // namespace kiln::render

@@ -38,13 +38,5 @@ TEST(RecoveryText, of_one_that_goes_on_tells_the_steps_that_are_left) {
   expect_golden("cli/recover/begun.txt", recovery_text(begun, Database::northbound, {false, true, 80}));
 }
 
-TEST(RecoveryText, each_reason_for_not_doing_it_has_a_line) {
-  planner::Recovery refused;
-  refused.refusals = {"n2 is unreachable and may come back", "n3 is reachable, so it is not dead"};
-  EXPECT_EQ(refusals_text(refused, Database::southbound),
-            "cannot recover OVN_Southbound:\n  - n2 is unreachable and may come back\n"
-            "  - n3 is reachable, so it is not dead");
-}
-
 }  // namespace
 }  // namespace kiln::render

@@ -55,10 +55,4 @@ std::string recovery_text(const planner::Recovery& recovery, Database database, 
   return text;
 }
 
-std::string refusals_text(const planner::Recovery& recovery, Database database) {
-  std::string text = fmt::format("cannot recover {}:", schema_name(database));
-  for (const std::string& why : recovery.refusals) text += "\n  - " + one_line(why);
-  return text;
-}
-
 }  // namespace kiln::render

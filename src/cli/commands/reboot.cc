@@ -1,29 +1,14 @@
-#include "planner/reboot.h"
-
-#include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "base/text.h"
-#include "cli/approval.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/terminal.h"
-#include "engine/carry_out.h"
-#include "engine/safety/turn.h"
-#include "render/reboot_text.h"
+#include "engine/maintenance/maintenance.h"
 
 namespace kiln::cli {
 namespace {
-
-/// Nodes that are as they were when it began.
-std::vector<HostName> not_rebooted(const planner::RollingReboot& reboot, const Report& report) {
-  std::vector<HostName> nodes;
-  for (const HostName& node : reboot.order) {
-    const auto step = std::ranges::find(report.steps, planner::reboot_step_id(node), &StepReport::step);
-    if (step == report.steps.end() || step->status != StepStatus::done) nodes.push_back(node);
-  }
-  return nodes;
-}
 
 ExitCode run_reboot(const Arguments& arguments, World& world, Screen& screen) {
   std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
@@ -33,40 +18,13 @@ ExitCode run_reboot(const Arguments& arguments, World& world, Screen& screen) {
   const RunInput& desired = wanted->desired;
   Session session(desired, world, arguments, screen);
   Terminal terminal(*wanted, arguments, world, screen);
-  auto planned = engine::plan_for(desired, session, terminal);
-  if (!planned) return terminal.end(planned.error());
-  const auto plan = [&] { return planner::plan_reboot(desired, planned->facts, planned->plan, scope); };
-  const planner::RollingReboot reboot = plan();
-  if (!reboot.refusals.empty()) {
-    screen.error(render::reboot_refusals_text(reboot), "nothing was changed");
-    return ExitCode::gate_closed;
-  }
-  screen.talk(render::reboot_text(reboot, screen.err_style()) + '\n');
-  const std::string question = "Reboot " + count_of(reboot.order.size(), "node", "nodes") + " of " +
-                               desired.cluster.name + ", one at a time? [y/N] ";
-  if (const ExitCode closed = check_approval(question, arguments, screen); closed != ExitCode::done)
-    return closed;
-  const engine::Policy policy = policy_of(arguments, desired, "reboot");
-  if (const auto held = engine::take_turn(reboot.plan, desired, policy, session, terminal))
-    return terminal.end(*held);
-  const bool moved = session.lease() && session.lease()->moved_since(planned->facts);
-  if (moved || screen.asked() > 0) {
-    planned = engine::plan_for(desired, session, terminal);
-    if (!planned) return terminal.end(planned.error());
-    if (const planner::RollingReboot now = plan(); !(now == reboot)) {
-      screen.error(now.refusals.empty() ? "the nodes changed in the meantime: run `kiln reboot` again"
-                                        : render::reboot_refusals_text(now),
-                   "nothing was changed");
-      return ExitCode::stale;
-    }
-  }
-  Report report = engine::run_steps(reboot.plan, desired, policy.command, session, terminal);
-  if (all_done(report.steps) && !report.interrupted)
-    engine::prove(desired, session.seams(), session.limits(), report);
-  const ExitCode code = terminal.end(report);
-  if (const std::vector<HostName> left = not_rebooted(reboot, report); !left.empty())
-    screen.talk("to resume: run kiln apply, then kiln reboot --node " + join(left, ",") + ' ' +
-                arguments.file + '\n');
+  const auto result =
+      engine::reboot_nodes(scope, desired, session, policy_of(arguments, desired, "reboot"), terminal);
+  if (!result) return terminal.end(result.error());
+  const ExitCode code = terminal.end(result->report);
+  if (!result->not_rebooted.empty())
+    screen.talk("to resume: run kiln apply, then kiln reboot --node " + join(result->not_rebooted, ",") +
+                ' ' + arguments.file + '\n');
   return code;
 }
 

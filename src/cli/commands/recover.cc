@@ -1,17 +1,10 @@
-#include "planner/recover.h"
+#include <optional>
+#include <string>
 
-#include <fmt/format.h>
-
-#include <functional>
-
-#include "cli/approval.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/terminal.h"
-#include "engine/carry_out.h"
-#include "engine/execution/runner.h"
-#include "engine/safety/turn.h"
-#include "render/recovery_text.h"
+#include "engine/maintenance/maintenance.h"
 
 namespace kiln::cli {
 namespace {
@@ -23,62 +16,21 @@ std::string take_forgotten(Arguments& arguments, const std::string& value) {
              : "`" + value + "` is not a server id such as 1a2b";
 }
 
-/// Who was switched off just now was heard lately: looks again once nobody can have heard them any more.
-planner::Recovery wait_for_silence(const planner::Recovery& heard,
-                                   const std::function<planner::Recovery()>& plan, Screen& screen) {
-  for (const std::string& refusal : heard.refusals) screen.talk(refusal + '\n');
-  screen.talk(fmt::format("checking again in {} s\n", heard.patience.count() / 1000 + 1));
-  engine::ThreadWaiter().sleep(heard.patience);
-  return plan();
-}
-
-/// The surgery on files, in a session of its own: the apply that follows looks at everything anew.
-ExitCode make_anew(const Wanted& wanted, const Arguments& arguments, World& world, Screen& screen,
-                   Terminal& terminal) {
-  const RunInput& desired = wanted.desired;
-  const Database database = *arguments.database;
-  Session session(desired, world, arguments, screen);
-  const auto plan = [&] {
-    const Facts facts = engine::observe(desired, planner::recovery_probes(desired, database), session.seams(),
-                                        session.limits());
-    return planner::plan_recovery(desired, facts, database, arguments.forgotten);
-  };
-  planner::Recovery recovery = plan();
-  if (recovery.patience > Duration{0}) recovery = wait_for_silence(recovery, plan, screen);
-  if (!recovery.refusals.empty()) {
-    screen.error(render::refusals_text(recovery, database), "nothing was changed");
-    return ExitCode::gate_closed;
-  }
-  if (recovery.apply_only) return ExitCode::done;
-  screen.talk(render::recovery_text(recovery, database, screen.err_style()) + '\n');
-  // From here the person has seen what may be lost.
-  const std::string question = "Rebuild " + std::string(schema_name(database)) + " of " +
-                               desired.cluster.name + " from the copy on " + recovery.survivors.front().node +
-                               "? [y/N] ";
-  if (const ExitCode closed = check_approval(question, arguments, screen); closed != ExitCode::done)
-    return closed;
-  const engine::Policy policy = policy_of(arguments, desired, "recover");
-  if (const auto held = engine::take_turn(recovery.plan, desired, policy, session, terminal))
-    return terminal.end(*held);
-  // While somebody was asked, or another run was at work, the members may have become others.
-  const planner::Recovery now = plan();
-  if (!planner::has_same_outcome(recovery, now)) {
-    screen.error(now.refusals.empty() ? "the members changed in the meantime: run `kiln recover` again"
-                                      : render::refusals_text(now, database),
-                 "nothing was changed");
-    return now.refusals.empty() ? ExitCode::stale : ExitCode::gate_closed;
-  }
-  const Report report = engine::run_steps(now.plan, desired, policy.command, session, terminal);
-  if (all_done(report.steps)) return ExitCode::done;
-  const ExitCode code = terminal.end(report);
-  return code == ExitCode::done ? ExitCode::partly : code;
+/// It has a session of its own, because the apply that follows must inspect everything again.
+ExitCode rebuild_database(const Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
+  Session session(wanted.desired, world, arguments, screen);
+  Terminal terminal(wanted, arguments, world, screen);
+  const auto report =
+      engine::recover_database(*arguments.database, arguments.forgotten, wanted.desired, session,
+                               policy_of(arguments, wanted.desired, "recover"), terminal);
+  if (!report) return terminal.end(report.error());
+  return all_done(report->steps) ? ExitCode::done : terminal.end(*report);
 }
 
 ExitCode run_recover(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
-  Terminal terminal(*wanted, arguments, world, screen);
-  if (const ExitCode code = make_anew(*wanted, arguments, world, screen, terminal); code != ExitCode::done)
+  if (const ExitCode code = rebuild_database(*wanted, arguments, world, screen); code != ExitCode::done)
     return code;
   screen.talk("the new cluster is running; continuing with an apply\n\n");
   const ExitCode code = converge(*wanted, "apply", arguments, world, screen);

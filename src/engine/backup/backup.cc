@@ -17,7 +17,6 @@
 #include "base/folder_claim.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "engine/backup/sandbox_backup.h"
 #include "engine/observation/cluster.h"
 #include "pki/digest.h"
 
@@ -322,8 +321,9 @@ Result<ovsdb::Standalone> read_backup_rows(const Backup& backup, const BackedUp&
   return ovsdb::read_standalone(compacted);
 }
 
-Result<Backup> decrypt_backup(const std::string& folder, const std::string& identity, const Tools& tools,
-                              const FileIo& files) {
+Result<Backup> open_backup(const std::string& folder, const std::string& identity, const Tools& tools,
+                           const FileIo& files) {
+  if (identity.empty()) return read_backup(folder, files);
   KILN_TRY_ASSIGN(const std::string text, files.read(folder + '/' + kManifest));
   KILN_TRY_ASSIGN(const Backup backup, read_manifest(text));
   KILN_TRY_ASSIGN(const std::string plain, tools.path("."));

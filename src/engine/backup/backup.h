@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <nlohmann/json_fwd.hpp>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,16 @@
 /// makes it, and backup.json, which says what they are (docs/reference/formats.md).
 
 namespace kiln::engine {
+
+/// A backup of a sandbox has this suffix after the cluster name. No cluster name contains a dot, so the
+/// backup cannot be restored to the deployment, and `--keep` never deletes a backup of the deployment in its
+/// favour.
+inline constexpr const char* kSandboxBackupSuffix = ".sandbox";
+
+/// The given database, or else the northbound and the southbound database.
+inline std::vector<Database> one_or_both(std::optional<Database> database) {
+  return database ? std::vector{*database} : std::vector{Database::northbound, Database::southbound};
+}
 
 /// One database of a backup.
 struct BackedUp {
@@ -70,9 +81,9 @@ Result<Backup> read_backup(const std::string& folder, const FileIo& files);
 /// reading such a file needs ovsdb-tool(1) on the local machine. The backup is not modified.
 Result<ovsdb::Standalone> read_backup_rows(const Backup& backup, const BackedUp& copy, const FileIo& files);
 
-/// read_backup() for an encrypted backup: its folder is that of `tools` then. `identity`: a file of age(1).
-Result<Backup> decrypt_backup(const std::string& folder, const std::string& identity, const Tools& tools,
-                              const FileIo& files);
+/// read_backup(). With `identity`, a key file of age(1), it first decrypts into the directory of `tools`.
+Result<Backup> open_backup(const std::string& folder, const std::string& identity, const Tools& tools,
+                           const FileIo& files);
 
 /// Removes backups of the same cluster beside `newest` and before it, until there are `keep`; returns their
 /// folders.

@@ -4,9 +4,10 @@
 #include "transport/shell.h"
 
 namespace kiln::engine {
+namespace {
 
-Result<std::size_t> drill(const Backup& backup, const BackedUp& copy, const Tools& tools,
-                          const FileIo& files) {
+Result<std::size_t> drill_copy(const Backup& backup, const BackedUp& copy, const Tools& tools,
+                               const FileIo& files) {
   KILN_TRY_ASSIGN(const std::string content, files.read(backup.path_of(copy)));
   KILN_TRY_ASSIGN(const ovsdb::Standalone kept, read_backup_rows(backup, copy, files));
   KILN_TRY(tools.put("drill/copy.db", content));
@@ -21,6 +22,25 @@ Result<std::size_t> drill(const Backup& backup, const BackedUp& copy, const Tool
   std::size_t rows = 0;
   for (const auto& [name, table] : served.rows) rows += table.size();
   return rows;
+}
+
+}  // namespace
+
+Result<std::map<std::string, std::size_t>> drill(const Backup& backup, std::optional<Database> only,
+                                                 const Tools& tools, const FileIo& files) {
+  std::map<std::string, std::size_t> served;
+  for (const Database database : one_or_both(only)) {
+    const BackedUp* copy = backup.find(database);
+    // The backup of an external OVN has no southbound unless [southbound] was configured.
+    if (!copy && !only && database == Database::southbound &&
+        backup.find(Database::northbound)->member == kCluster)
+      continue;
+    const auto rows = copy ? drill_copy(backup, *copy, tools, files)
+                           : fail(ErrorCode::not_found, "it is not in the backup");
+    if (!rows) return fail(rows.error(), std::string(schema_name(database)));
+    served.emplace(schema_name(database), *rows);
+  }
+  return served;
 }
 
 }  // namespace kiln::engine

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/visible_text.h"
 #include "engine/credentials/authority_store.h"
 #include "planner/budget.h"
 #include "resources/nb/deployment.h"
@@ -79,6 +80,23 @@ std::optional<Refusal> check_replacement(const Plan& plan, const RunInput& desir
         "--new-authority has no effect: the hosts already trust the CA in `[ca] dir`. To replace that CA, "
         "first move its ca.pem and ca.key away");
   return std::nullopt;
+}
+
+std::optional<Refusal> check_approved(const Plan& plan, const Policy& policy, Observer& observer) {
+  return policy.approved || observer.approves(plan) ? std::nullopt : std::optional(Refusal{Ending::refused});
+}
+
+std::optional<Refusal> check_loss_accepted(const Plan& plan, const Policy& policy, Observer& observer) {
+  return policy.loss_approved || observer.accepts_loss(plan) ? std::nullopt
+                                                             : std::optional(Refusal{Ending::refused});
+}
+
+std::optional<Refusal> refusal_with(const std::vector<std::string>& reasons, const std::string& heading,
+                                    Ending ending) {
+  if (reasons.empty()) return std::nullopt;
+  std::string text = heading + ':';
+  for (const std::string& why : reasons) text += "\n  - " + visible_text(why);
+  return Refusal{ending, text};
 }
 
 bool makes_databases(const Plan& plan) {

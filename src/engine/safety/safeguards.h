@@ -1,6 +1,8 @@
 #pragma once
 
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "engine/observer.h"
 #include "model/run_input.h"
@@ -31,6 +33,14 @@ std::optional<Refusal> check_authority(const Plan& plan, AuthorityStore& authori
 
 /// Desired::new_authority can be done, if it is asked for. That it replaces nothing is told.
 std::optional<Refusal> check_replacement(const Plan& plan, const RunInput& desired, Observer& observer);
+
+/// Each asks the observer, unless the policy has the answer.
+std::optional<Refusal> check_approved(const Plan& plan, const Policy& policy, Observer& observer);
+std::optional<Refusal> check_loss_accepted(const Plan& plan, const Policy& policy, Observer& observer);
+
+/// Lists the reasons below the heading.
+std::optional<Refusal> refusal_with(const std::vector<std::string>& reasons, const std::string& heading,
+                                    Ending ending = Ending::refused);
 
 /// It makes a database whose rows, if it ever had any, are lost.
 bool makes_databases(const Plan& plan);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/observation/global_keys.h"
+#include "engine/safety/safeguards.h"
 
 namespace kiln::engine {
 
@@ -23,12 +24,15 @@ Refusal refusal_of(const LeaseRefusal& refusal) {
   return {Ending::failed, refusal.text};
 }
 
-std::optional<Refusal> take_turn(const Plan& plan, const Desired& desired, const Policy& policy,
-                                 Session& session, Observer& observer) {
+std::optional<Refusal> admit(const Plan& plan, const Desired& desired, const Admission& admission,
+                             const Policy& policy, Session& session, Observer& observer) {
+  if (!plan.steps.empty())
+    if (auto refusal = admission.approve ? admission.approve() : check_approved(plan, policy, observer))
+      return refusal;
   // What is done on this machine alone keeps nobody out.
-  const bool of_hosts =
-      std::ranges::any_of(plan.steps, [](const Step& step) { return step.host != kController; });
-  return of_hosts ? take_lease(plan, desired, policy, session, observer) : std::nullopt;
+  if (std::ranges::any_of(plan.steps, [](const Step& step) { return step.host != kController; }))
+    if (auto refusal = take_lease(plan, desired, policy, session, observer)) return refusal;
+  return admission.under_lock();
 }
 
 std::optional<Refusal> take_lease(const Plan& plan, const Desired& desired, const Policy& policy,

@@ -1,22 +1,30 @@
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 
 #include "engine/observer.h"
 #include "engine/session.h"
 
-/// Whose turn it is to change the deployment.
+/// Whether a plan may begin, and whose turn it is to change the deployment.
 
 namespace kiln::engine {
 
-/// What must hold before the first change of whatever changes hosts or databases: nobody else does, from now
-/// until the session ends. After the answer, and before what the answer rests on is looked at once more; not
-/// for a plan without a step. Nothing: it is held, or was already.
-std::optional<Refusal> take_turn(const Plan& plan, const Desired& desired, const Policy& policy,
-                                 Session& session, Observer& observer);
+/// The parts of admit() that differ between commands.
+struct Admission {
+  /// The safety checks and questions, and backups that need no lock. The default is check_approved().
+  std::function<std::optional<Refusal>()> approve = {};
+  /// What only counts once no other run can change anything, such as the recheck of the plan.
+  std::function<std::optional<Refusal>()> under_lock;
+};
 
-/// The same for any plan, also one without steps.
+/// Every plan passes here after it was shown and before its first step. In this order, it is approved, the
+/// lock is taken until the session ends, and `under_lock` runs. A plan without steps needs only the last.
+std::optional<Refusal> admit(const Plan& plan, const Desired& desired, const Admission& admission,
+                             const Policy& policy, Session& session, Observer& observer);
+
+/// Takes the lock, unless the session holds it.
 std::optional<Refusal> take_lease(const Plan& plan, const Desired& desired, const Policy& policy,
                                   Session& session, Observer& observer);
 

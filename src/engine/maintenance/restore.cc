@@ -1,0 +1,104 @@
+#include "engine/backup/restore.h"
+
+#include <fmt/format.h>
+
+#include <cstddef>
+#include <functional>
+#include <utility>
+
+#include "base/text.h"
+#include "engine/carry_out.h"
+#include "engine/maintenance/maintenance.h"
+#include "engine/safety/turn.h"
+
+namespace kiln::engine {
+namespace {
+
+/// Rows may change between a comparison and its transaction. The next round restores those.
+constexpr int kMostRestoreRounds = 5;
+
+Result<Backup> open_backup_of(const Desired& desired, const std::string& folder, const std::string& identity,
+                              std::optional<Database> only, const Tools& tools, const FileIo& files) {
+  const bool in_sandbox = desired.mode() == Mode::sandbox;
+  if (desired.connects_directly() && only == Database::southbound)
+    return fail(ErrorCode::denied, std::string("kiln does not change the southbound database of ") +
+                                       (in_sandbox ? "a sandbox" : "an external OVN"));
+  KILN_TRY_ASSIGN(Backup backup, open_backup(folder, identity, tools, files));
+  const bool of_sandbox = backup.cluster == desired.cluster.name + kSandboxBackupSuffix;
+  if (of_sandbox && !in_sandbox)
+    return fail(ErrorCode::precondition,
+                '`' + folder + "` is a backup of a sandbox: restore it with --sandbox");
+  if (!of_sandbox && backup.cluster != desired.cluster.name)
+    return fail(ErrorCode::precondition,
+                fmt::format("`{}` is a backup of cluster `{}`, but the configuration is for `{}`", folder,
+                            backup.cluster, desired.cluster.name));
+  return backup;
+}
+
+/// Only the northbound database must match, because daemons write to the southbound database all the time.
+Result<Report> restore_until_equal(const std::function<Result<RestorePlan>()>& compare,
+                                   const Desired& desired, Session& session, const Policy& policy,
+                                   Observer& observer) {
+  Report whole;
+  for (int round = 1;; ++round) {
+    KILN_TRY_ASSIGN(const RestorePlan differences, compare());
+    Report report = run_steps(differences.plan, desired, policy.command, session, observer);
+    KILN_TRY_ASSIGN(RestorePlan left, compare());
+    for (const auto& [table, rows] : left.tables[Database::northbound])
+      report.remaining.push_back(fmt::format("{}: {} still different from the backup", table,
+                                             count_of(rows.count(), "row", "rows")));
+    whole.steps.clear();  // only the last round describes the present state
+    whole = joined(std::move(whole), std::move(report));
+    const bool done = all_done(whole.steps) && whole.remaining.empty();
+    std::size_t rewritten = 0;
+    for (const auto& [table, rows] : left.tables[Database::southbound]) rewritten += rows.count();
+    if (done && rewritten > 0)
+      observer.tell(
+          count_of(rewritten, "row", "rows") +
+          " of OVN_Southbound changed again, as expected: ovn-northd and ovn-controller keep writing "
+          "to it");
+    if (done || whole.interrupted || round == kMostRestoreRounds) return whole;
+    observer.tell("rows changed in the meantime; comparing again");
+  }
+}
+
+}  // namespace
+
+std::expected<Report, Refusal> restore_backup(const std::string& folder, const std::string& identity,
+                                              std::optional<Database> only, const RunInput& desired,
+                                              Session& session, const Policy& policy, Observer& observer) {
+  const Tools tools(desired);
+  const Result<Backup> backup = open_backup_of(desired, folder, identity, only, tools, session.files());
+  if (!backup) return std::unexpected(Refusal{Ending::failed, backup.error().text()});
+  const auto compare = [&] {
+    return plan_restore(desired, *backup,
+                        one_or_both(desired.connects_directly() ? Database::northbound : only),
+                        session.files(), session.seams(), session.limits());
+  };
+  const Result<RestorePlan> shown = compare();
+  if (!shown) return std::unexpected(Refusal{Ending::failed, shown.error().text()});
+  if (shown->plan.steps.empty()) {
+    observer.tell("every row already matches the backup");
+    if (desired.connects_directly())
+      observer.tell("only rows with the ownership mark of " + desired.cluster.name +
+                    " were compared; the backup's other rows are never restored");
+    return Report{};
+  }
+  observer.show_restore(*backup, *shown);
+  const auto confirm = [&] { return check_loss_accepted(shown->plan, policy, observer); };
+  const auto back_up = [&]() -> std::optional<Refusal> {
+    const Result<Backup> present =
+        take_backup(desired, session.seams(), session.limits(), session.files(), policy.backups);
+    if (!present) return Refusal{Ending::failed, present.error().text()};
+    observer.tell("backed up the current state to " + present->folder);
+    return std::nullopt;
+  };
+  if (auto refusal = admit(shown->plan, desired, {confirm, back_up}, policy, session, observer))
+    return std::unexpected(std::move(*refusal));
+  Result<Report> report = restore_until_equal(compare, desired, session, policy, observer);
+  if (report) return std::move(*report);
+  return std::unexpected(Refusal{Ending::partly, report.error().text(),
+                                 "some rows may have been restored; run the same command again to resume"});
+}
+
+}  // namespace kiln::engine
