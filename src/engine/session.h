@@ -42,11 +42,13 @@ struct Machine {
 class Session {
  public:
   Session(const Desired& desired, Machine machine, Events& events, const Limits& limits);
+  virtual ~Session() = default;
 
   Seams& seams() { return seams_; }
   const Limits& limits() const { return limits_; }
   AuthorityStore& authority() { return authority_; }
   FileIo& files() { return machine_.files; }
+  const Result<std::string>& journal_file() const { return machine_.journal; }
   std::unique_ptr<Stop> listen() const { return machine_.listen(); }
 
   /// Runs the checks at these positions on a sandbox copy of the rows, and returns one report for each.

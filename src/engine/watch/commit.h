@@ -4,10 +4,10 @@
 #include <optional>
 #include <string>
 
-#include "cli/session.h"
 #include "engine/watch.h"
+#include "engine/watch/pass.h"
 
-namespace kiln::cli {
+namespace kiln::engine {
 
 /// Commits that a watcher does not apply again, each with what happened to it.
 using BarredCommits = std::map<std::string, std::string>;
@@ -16,9 +16,8 @@ using BarredCommits = std::map<std::string, std::string>;
 /// applied last; with `everything` those of the branch. The clone is brought forward to that commit, once the
 /// signers of what was checked out before allow it. Nothing: `watched` has an error. `patches` is the patch
 /// record of `live`.
-std::optional<Wanted> load_watched(const Desired& checkout, const std::string& live,
-                                   const std::string& patches, int applied_defaults,
-                                   const BarredCommits& barred, const Arguments& arguments, World& world,
-                                   Screen& screen, engine::Watched& watched);
+std::optional<RunInput> load_watched(const Desired& checkout, const std::string& live,
+                                     const std::string& patches, int applied_defaults,
+                                     const BarredCommits& barred, const Watcher& watcher, Watched& watched);
 
-}  // namespace kiln::cli
+}  // namespace kiln::engine

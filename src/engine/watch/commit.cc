@@ -1,4 +1,4 @@
-#include "cli/watch_commit.h"
+#include "engine/watch/commit.h"
 
 #include <filesystem>
 
@@ -6,7 +6,7 @@
 #include "config/git/git_squash.h"
 #include "engine/safety/signature.h"
 
-namespace kiln::cli {
+namespace kiln::engine {
 namespace {
 
 /// Whoever may write to the northbound may have written `live`.
@@ -24,17 +24,17 @@ std::string why_not_held_to(const std::string& live, const std::string& branch, 
 /// The watcher's own.
 class Clone {
  public:
-  Clone(const Desired& checkout, const Arguments& arguments, World& world, Screen& screen)
-      : checkout_(checkout), arguments_(arguments), world_(world), screen_(screen), tools_(checkout) {}
+  Clone(const Desired& checkout, const Watcher& watcher)
+      : checkout_(checkout), watcher_(watcher), tools_(checkout) {}
 
   /// No tags: one that is called like the branch would come before it.
   Result<> fetch() const { return git({"fetch", "--quiet", "--no-tags"}); }
 
   /// A later commit is checked out first, for what its files refer to; and left again where they are not
   /// valid.
-  Result<Wanted> load(const std::string& id, int defaults_version) const {
-    const auto head = config::find_commit(arguments_.file, "HEAD");
-    const Descent descent = head ? config::git_descent(arguments_.file, id, head->id) : Descent::unknown;
+  Result<RunInput> load(const std::string& id, int defaults_version) const {
+    const auto head = config::find_commit(watcher_.file, "HEAD");
+    const Descent descent = head ? config::git_descent(watcher_.file, id, head->id) : Descent::unknown;
     // It would keep its signers and its [watch] for ever.
     if (descent == Descent::apart || descent == Descent::unknown)
       return fail(ErrorCode::failed,
@@ -42,27 +42,24 @@ class Clone {
                   "the repository again");
     const bool is_later = descent == Descent::newer;
     if (is_later) KILN_TRY(move_to(id));
-    Arguments at = arguments_;
-    at.revision = id;
-    at.defaults_version = defaults_version;
-    std::optional<Wanted> wanted = load_wanted(at, world_, screen_);
-    if (wanted && wanted->desired.cluster.name == checkout_.cluster.name) {
+    Result<RunInput> wanted = watcher_.load(id, defaults_version);
+    if (wanted && wanted->cluster.name == checkout_.cluster.name) {
       if (!is_later) {
-        wanted->desired.watch = checkout_.watch;
-        wanted->desired.notify = checkout_.notify;
+        wanted->watch = checkout_.watch;
+        wanted->notify = checkout_.notify;
       }
-      return std::move(*wanted);
+      return wanted;
     }
     if (is_later) KILN_TRY(git({"reset", "--quiet", "--keep", head->id}));
-    return fail(ErrorCode::failed, wanted ? "it configures a different cluster" : screen_.take_error());
+    return fail(ErrorCode::failed, wanted ? "it configures a different cluster" : wanted.error().text());
   }
 
  private:
   Result<> move_to(const std::string& id) const {
     Desired later = checkout_;
     later.revision = id.substr(0, 12);
-    for (const GitSpec& signers : {checkout_.git, GitSpec{arguments_.allowed_signers, {}, {}}})
-      if (const Result<> good = engine::check_signature(later, signers); !good)
+    for (const GitSpec& signers : {checkout_.git, GitSpec{watcher_.allowed_signers, {}, {}}})
+      if (const Result<> good = check_signature(later, signers); !good)
         return fail(ErrorCode::denied,
                     good.error().text() +
                         "; check who created this commit before you run `git pull` in this clone: after the "
@@ -76,34 +73,31 @@ class Clone {
 
   Result<> git(std::vector<std::string> words) const {
     const std::string doing = "git " + words.front();
-    words.insert(words.begin(), {"git", "-C", std::filesystem::path(arguments_.file).parent_path() / "."});
+    words.insert(words.begin(), {"git", "-C", std::filesystem::path(watcher_.file).parent_path() / "."});
     const Result<std::string> done = tools_.run(words, "", std::chrono::minutes(2));
     return done ? Result<>() : fail(done.error(), doing);
   }
 
   const Desired& checkout_;
-  const Arguments& arguments_;
-  World& world_;
-  Screen& screen_;
-  const engine::Tools tools_;
+  const Watcher& watcher_;
+  const Tools tools_;
 };
 
 }  // namespace
 
-std::optional<Wanted> load_watched(const Desired& checkout, const std::string& live,
-                                   const std::string& patches, int applied_defaults,
-                                   const BarredCommits& barred, const Arguments& arguments, World& world,
-                                   Screen& screen, engine::Watched& watched) {
-  const Clone clone(checkout, arguments, world, screen);
-  const std::string& file = arguments.file;
+std::optional<RunInput> load_watched(const Desired& checkout, const std::string& live,
+                                     const std::string& patches, int applied_defaults,
+                                     const BarredCommits& barred, const Watcher& watcher, Watched& watched) {
+  const Clone clone(checkout, watcher);
+  const std::string& file = watcher.file;
   const std::string& branch = checkout.watch.branch;
   const auto refuse = [&](std::string why) {
     watched.errors.push_back(std::move(why));
-    return std::optional<Wanted>();
+    return std::optional<RunInput>();
   };
   const auto load = [&](const std::string& id, int defaults_version) {
-    Result<Wanted> wanted = clone.load(id, defaults_version);
-    if (wanted && wanted->desired.has_outdated_rows)
+    Result<RunInput> wanted = clone.load(id, defaults_version);
+    if (wanted && wanted->has_outdated_rows)
       watched.notes.emplace_back(
           "this version of kiln has new defaults for the logical networks: review them with `kiln plan`, "
           "then run "
@@ -140,4 +134,4 @@ std::optional<Wanted> load_watched(const Desired& checkout, const std::string& l
   return load(commit->id, applied_defaults);
 }
 
-}  // namespace kiln::cli
+}  // namespace kiln::engine
