@@ -3,12 +3,12 @@
 
 #include "base/text.h"
 #include "cli/commands/commands.h"
-#include "cli/explain_resource.h"
 #include "cli/option_values.h"
 #include "cli/saved.h"
 #include "cli/terminal.h"
 #include "config/git/git_revision.h"
 #include "model/slugs.h"
+#include "render/explain_resource.h"
 #include "render/line.h"
 #include "render/plan_graph.h"
 #include "render/slug_text.h"
@@ -90,13 +90,13 @@ ExitCode run_explain(const Arguments& arguments, World& world, Screen& screen) {
     return ExitCode::done;
   }
   if (const std::optional<ResourceId> resource = read_resource_id(id)) {
-    if (const std::string text = resource_explained(*plan, *resource); !text.empty()) {
+    if (const std::string text = render::resource_explained(*plan, *resource); !text.empty()) {
       screen.result(text + blame_text(*plan, {*resource}) +
-                    steps_explained(*plan, *resource, arguments.verbose));
+                    render::steps_explained(*plan, *resource, arguments.verbose));
       return ExitCode::done;
     }
   }
-  const std::vector<std::string> similar = similar_ids(*plan, id);
+  const std::vector<std::string> similar = render::similar_ids(*plan, id);
   screen.error("the plan has no resource or step `" + id + '`',
                similar.empty()
                    ? "resources that are up to date are not in the plan; `kiln plan --json` lists all ids"

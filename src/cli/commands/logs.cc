@@ -11,12 +11,12 @@
 #include "cli/interrupt.h"
 #include "cli/log_since.h"
 #include "cli/option_values.h"
-#include "cli/sandbox_logs.h"
 #include "cli/sandbox_target.h"
 #include "cli/session.h"
 #include "engine/execution/runner.h"
 #include "model/logging.h"
 #include "model/silence.h"
+#include "sandbox/logs.h"
 
 namespace kiln::cli {
 namespace {
@@ -154,7 +154,7 @@ ExitCode run_logs(const Arguments& arguments, World& world, Screen& screen) {
   const std::size_t most = arguments.lines > 0 ? arguments.lines : since_ms > 0 ? kMost : kNewest;
 
   Session session(desired, world, arguments, screen);
-  SandboxLogs sandbox_logs(desired.sandbox);
+  sandbox::SandboxLogs sandbox_logs(desired.sandbox);
   engine::Seams seams{arguments.sandbox ? sandbox_logs : session.seams().transport, world.clock, world.random,
                       session.seams().events};
   std::vector<survey::HostLog> hosts = logs_of(*chosen, desired, since_ms, most);

@@ -13,7 +13,6 @@
 #include "base/url.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
-#include "cli/provider_reload.h"
 #include "cli/screen.h"
 #include "cli/testbeds.h"
 #include "config/checks/check_provider.h"
@@ -22,6 +21,7 @@
 #include "engine/credentials/secret_source.h"
 #include "sandbox/start.h"
 #include "serve/provider.h"
+#include "serve/reload.h"
 
 namespace kiln::cli {
 namespace {
@@ -170,8 +170,9 @@ Result<> serve_until_stopped(config::Loaded& loaded, const ProviderSpec& in_file
   }
   if (provider.auth == "password" && provider.users.empty())
     return fail(ErrorCode::precondition, "nobody could log in: add [provider.users.NAME] with a `password`");
+  const serve::ConfigurationSource source{arguments.file, arguments.networks, arguments.sandbox};
   KILN_TRY_ASSIGN(const serve::Configuration configuration,
-                  serving_configuration(desired, arguments, world.files));
+                  serve::serving_configuration(desired, source, world.files));
   std::mutex talking;
   const auto say = [&](const std::string& line) {
     const std::lock_guard lock(talking);
@@ -191,7 +192,7 @@ Result<> serve_until_stopped(config::Loaded& loaded, const ProviderSpec& in_file
   const auto audit = [&](const std::string& json) {
     if (!arguments.quiet) say(json);
   };
-  ProviderReload reload(configuration, loaded, in_file, arguments, world.files, say);
+  serve::ProviderReload reload(configuration, loaded, in_file, source, world.files, say);
   return serve::run_provider(configuration, [&] { return reload.poll(); }, northbound, std::move(secrets),
                              {.log = say, .audit = audit, .on_ready = on_ready});
 }

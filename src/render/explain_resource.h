@@ -7,7 +7,7 @@
 
 /// The output of `kiln explain RESOURCE`.
 
-namespace kiln::cli {
+namespace kiln::render {
 
 /// The resource's change and problems. Empty if the plan has neither, and no step for the resource.
 std::string resource_explained(const Plan& plan, const ResourceId& id);
@@ -18,4 +18,4 @@ std::string steps_explained(const Plan& plan, const ResourceId& id, bool verbose
 /// Up to ten resource and step ids of the plan that resemble `id`, best first.
 std::vector<std::string> similar_ids(const Plan& plan, const std::string& id);
 
-}  // namespace kiln::cli
+}  // namespace kiln::render

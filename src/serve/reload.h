@@ -6,43 +6,48 @@
 #include <string>
 
 #include "base/seams.h"
-#include "cli/arguments.h"
 #include "config/load.h"
 #include "serve/provider.h"
 
 /// The configuration of `kiln serve`, and its changes while the server runs.
 
-namespace kiln::cli {
+namespace kiln::serve {
 
-Result<serve::Configuration> serving_configuration(const Desired& desired, const Arguments& arguments,
-                                                   const FileIo& files);
+/// Where the configuration comes from.
+struct ConfigurationSource {
+  std::string file;
+  std::string networks;  ///< the file of the networks that `kiln apply` wrote to this node, or ""
+  bool in_sandbox = false;
+};
+
+Result<Configuration> serving_configuration(const Desired& desired, const ConfigurationSource& source,
+                                            const FileIo& files);
 
 /// Reads the configuration again on SIGHUP. Without nodes, it also does so when a file changes. With nodes,
 /// that could move a gateway before `kiln apply` has prepared its node.
 class ProviderReload {
  public:
-  /// `in_file` is [provider] without the options of the command line. `arguments` and `files` must outlive
-  /// it.
-  ProviderReload(serve::Configuration running, const config::Loaded& loaded, const ProviderSpec& in_file,
-                 const Arguments& arguments, const FileIo& files,
+  /// `in_file` is [provider] without the options of the command line. `files` must outlive it.
+  ProviderReload(Configuration running, const config::Loaded& loaded, const ProviderSpec& in_file,
+                 const ConfigurationSource& source, const FileIo& files,
                  std::function<void(const std::string&)> log);
 
   /// The running configuration with the new values of the keys that need no restart, once after each change.
-  std::optional<serve::Configuration> poll();
+  std::optional<Configuration> poll();
 
  private:
   bool files_have_changed();
-  Result<serve::Configuration> read();
+  Result<Configuration> read();
 
-  serve::Configuration running_;
+  Configuration running_;
   const std::string cluster_;
   const RemoteSpec northbound_;
   std::map<std::string, std::string> loaded_;    ///< the text of each file that is watched
   std::map<std::string, std::string> previous_;  ///< the same at the previous poll
   std::string fixed_keys_;                       ///< the keys that need a restart, as TOML
-  const Arguments& arguments_;
+  const ConfigurationSource source_;
   const FileIo& files_;
   const std::function<void(const std::string&)> log_;
 };
 
-}  // namespace kiln::cli
+}  // namespace kiln::serve

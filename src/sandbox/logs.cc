@@ -1,4 +1,4 @@
-#include "cli/sandbox_logs.h"
+#include "sandbox/logs.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -14,7 +14,7 @@
 #include "model/logging.h"
 #include "transport/log_lines.h"
 
-namespace kiln::cli {
+namespace kiln::sandbox {
 namespace {
 
 constexpr const char* kOnlyLogs = "this transport only reads the logs of a sandbox";
@@ -61,4 +61,4 @@ Fact SandboxLogs::read(const LogLook& look) const {
   return seen;
 }
 
-}  // namespace kiln::cli
+}  // namespace kiln::sandbox

@@ -1,4 +1,4 @@
-#include "cli/explain_resource.h"
+#include "render/explain_resource.h"
 
 #include <fmt/format.h>
 
@@ -13,12 +13,12 @@
 #include "render/plan_graph.h"
 #include "render/plan_words.h"
 
-namespace kiln::cli {
+namespace kiln::render {
 namespace {
 
-/// One line in the layout of render::step_explained().
+/// One line in the layout of step_explained().
 std::string labelled_line(std::string_view label, const std::string& text) {
-  return fmt::format("  {:<8} {}\n", label, render::one_line(text));
+  return fmt::format("  {:<8} {}\n", label, one_line(text));
 }
 
 /// As in a plan, the contents of a file are not shown.
@@ -27,16 +27,16 @@ std::string shown_value(const ResourceId& id, const std::string& path,
   if (!value) return "(none)";
   const std::string text = to_text(*value);
   if (text.contains('\n')) return '(' + count_of(text.size(), "byte", "bytes") + ')';
-  return render::attribute_value_text(id.kind, path, *value);
+  return attribute_value_text(id.kind, path, *value);
 }
 
 std::string change_lines(const Change& change) {
-  std::string text = labelled_line("on", render::host_text(change.host));
+  std::string text = labelled_line("on", host_text(change.host));
   if (!change.why.empty()) text += labelled_line("because", change.why);
   for (const AttributeChange& attribute : change.attributes)
     text += labelled_line(
         "changes",
-        fmt::format("{}: {} -> {}{}", render::attribute_name_text(change.id.kind, attribute.path),
+        fmt::format("{}: {} -> {}{}", attribute_name_text(change.id.kind, attribute.path),
                     shown_value(change.id, attribute.path, attribute.from),
                     shown_value(change.id, attribute.path, attribute.to), place_suffix(attribute.span)));
   return text;
@@ -58,11 +58,10 @@ std::string resource_explained(const Plan& plan, const ResourceId& id) {
   if (change == plan.changes.end()) {
     const bool has_steps =
         std::ranges::any_of(plan.steps, [&](const Step& step) { return is_step_of(step, id); });
-    return problems.empty() && !has_steps ? "" : render::one_line(id.text()) + ": no change\n" + problems;
+    return problems.empty() && !has_steps ? "" : one_line(id.text()) + ": no change\n" + problems;
   }
-  const std::string verb =
-      change->verb == Verb::defer ? "deferred" : std::string(render::verb_text(change->verb));
-  return render::one_line(fmt::format("{}: {}{}", id.text(), verb, place_suffix(change->span))) + '\n' +
+  const std::string verb = change->verb == Verb::defer ? "deferred" : std::string(verb_text(change->verb));
+  return one_line(fmt::format("{}: {}{}", id.text(), verb, place_suffix(change->span))) + '\n' +
          change_lines(*change) + problems;
 }
 
@@ -70,7 +69,7 @@ std::string steps_explained(const Plan& plan, const ResourceId& id, bool verbose
   std::string text;
   for (const Step& step : plan.steps) {
     if (!is_step_of(step, id)) continue;
-    text += verbose ? '\n' + render::step_explained(plan, step.id)
+    text += verbose ? '\n' + step_explained(plan, step.id)
                     : labelled_line(
                           "step", step.id + ": " + step.title + (step.irreversible ? " [irreversible]" : ""));
   }
@@ -102,4 +101,4 @@ std::vector<std::string> similar_ids(const Plan& plan, const std::string& id) {
   return similar;
 }
 
-}  // namespace kiln::cli
+}  // namespace kiln::render

@@ -1,4 +1,4 @@
-#include "cli/provider_reload.h"
+#include "serve/reload.h"
 
 #include <sys/stat.h>
 #include <unistd.h>
@@ -10,7 +10,7 @@
 
 #include "config/provider_files.h"
 
-namespace kiln::cli {
+namespace kiln::serve {
 namespace {
 
 std::atomic<bool> has_hung_up = false;
@@ -44,28 +44,28 @@ std::int64_t modification_time(const std::string& path) {
 
 }  // namespace
 
-Result<serve::Configuration> serving_configuration(const Desired& desired, const Arguments& arguments,
-                                                   const FileIo& files) {
-  if (arguments.networks.empty())
-    return serve::Configuration{.provider = desired.provider, .networks = config::provider_networks(desired)};
-  KILN_TRY_ASSIGN(std::string networks, files.read(arguments.networks));
-  return serve::Configuration{
+Result<Configuration> serving_configuration(const Desired& desired, const ConfigurationSource& source,
+                                            const FileIo& files) {
+  if (source.networks.empty())
+    return Configuration{.provider = desired.provider, .networks = config::provider_networks(desired)};
+  KILN_TRY_ASSIGN(std::string networks, files.read(source.networks));
+  return Configuration{
       .provider = desired.provider,
       .networks = std::move(networks),
-      .written = std::max(modification_time(arguments.file), modification_time(arguments.networks))};
+      .written = std::max(modification_time(source.file), modification_time(source.networks))};
 }
 
-ProviderReload::ProviderReload(serve::Configuration running, const config::Loaded& loaded,
-                               const ProviderSpec& in_file, const Arguments& arguments, const FileIo& files,
-                               std::function<void(const std::string&)> log)
+ProviderReload::ProviderReload(Configuration running, const config::Loaded& loaded,
+                               const ProviderSpec& in_file, const ConfigurationSource& source,
+                               const FileIo& files, std::function<void(const std::string&)> log)
     : running_(std::move(running)),
       cluster_(loaded.desired->cluster.name),
       northbound_(loaded.desired->northbound),
       fixed_keys_(keys_that_need_restart(in_file)),
-      arguments_(arguments),
+      source_(source),
       files_(files),
       log_(std::move(log)) {
-  if (loaded.desired->nodes.empty() && arguments.networks.empty()) previous_ = loaded_ = loaded.sources;
+  if (loaded.desired->nodes.empty() && source.networks.empty()) previous_ = loaded_ = loaded.sources;
   // In a terminal, the signal still means that the terminal has closed.
   if (::isatty(STDERR_FILENO) == 0) static_cast<void>(std::signal(SIGHUP, note_hang_up));
 }
@@ -80,8 +80,8 @@ bool ProviderReload::files_have_changed() {
   return true;
 }
 
-Result<serve::Configuration> ProviderReload::read() {
-  config::Loaded loaded = config::load(arguments_.file, files_);
+Result<Configuration> ProviderReload::read() {
+  config::Loaded loaded = config::load(source_.file, files_);
   if (!loaded.desired) return fail(ErrorCode::malformed, "it has errors; run `kiln validate`");
   Desired& desired = *loaded.desired;
   if (desired.cluster.name != cluster_ || desired.northbound.remotes != northbound_.remotes)
@@ -90,16 +90,16 @@ Result<serve::Configuration> ProviderReload::read() {
   if (keys_that_need_restart(desired.provider) != fixed_keys_)
     log_("some changes in [provider], such as those of users, addresses and limits, need a restart");
   desired.provider = with_reloadable_keys(running_.provider, desired.provider);
-  if (arguments_.sandbox) config::fit_to_sandbox(desired.provider);
-  return serving_configuration(desired, arguments_, files_);
+  if (source_.in_sandbox) config::fit_to_sandbox(desired.provider);
+  return serving_configuration(desired, source_, files_);
 }
 
-std::optional<serve::Configuration> ProviderReload::poll() {
+std::optional<Configuration> ProviderReload::poll() {
   if (!has_hung_up.exchange(false) && !files_have_changed()) return std::nullopt;
-  Result<serve::Configuration> next = read();
+  Result<Configuration> next = read();
   log_(next ? "reloaded the configuration" : "keeping the previous configuration: " + next.error().text());
   if (!next) return std::nullopt;
   return running_ = std::move(*next);
 }
 
-}  // namespace kiln::cli
+}  // namespace kiln::serve

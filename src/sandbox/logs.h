@@ -8,7 +8,7 @@
 #include "model/fact.h"
 #include "transport/transport.h"
 
-namespace kiln::cli {
+namespace kiln::sandbox {
 
 /// Answers each LogLook from the log files in the directory of a sandbox, and refuses everything else.
 class SandboxLogs : public transport::Transport {
@@ -27,4 +27,4 @@ class SandboxLogs : public transport::Transport {
   std::string directory_;
 };
 
-}  // namespace kiln::cli
+}  // namespace kiln::sandbox
