@@ -16,7 +16,7 @@ kiln_layer(engine RANK 8
     proof/checks.cc proof/propagate.cc proof/prove.cc
     safety/address_guard.cc safety/lease.cc safety/lease_self.cc safety/recheck.cc safety/safeguards.cc safety/signature.cc
     safety/turn.cc safety/unattended.cc
-  DEPENDS base ovsdb pki model catalog rows network resources health transport config planner
+  DEPENDS base ovsdb pki model catalog rows network resources health transport config serve planner
   LINK nlohmann_json::nlohmann_json
   TESTS
     ../pki/workbench_for_test.cc
