@@ -48,16 +48,14 @@ ExitCode write_checked(const std::string& file, const std::string& text, const s
     screen.talk(render::render_diags(loaded.diags, loaded.sources, screen.err_style().color));
   if (loaded.diags.has_errors()) {
     screen.result(text);
-    screen.error(what + " do not produce a valid configuration", kState);
-    return ExitCode::invalid;
+    return screen.fail(ExitCode::invalid, what + " do not produce a valid configuration", kState);
   }
   Diags none;
   const std::string laid_out = config::lay_out(file, text, none).value_or(text);
   const Result<> written = world.files.write(file, laid_out, 0644);
   if (written) return ExitCode::done;
   screen.result(laid_out);
-  screen.error(written.error().text(), kState);
-  return ExitCode::failed;
+  return screen.fail(ExitCode::failed, written.error().text(), kState);
 }
 
 }  // namespace kiln::cli

@@ -58,8 +58,9 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
   const bool of_file = arguments.purge || arguments.new_authority || arguments.new_database ||
                        !arguments.convert_without.empty();
   const bool of_part = !Scope{arguments.nodes, arguments.excluded, arguments.renewals}.whole();
-  if (of_part || of_file) {
-    screen.error(
+  if (of_part || of_file)
+    return screen.fail(
+        ExitCode::usage,
         of_file
             ? std::string("a saved plan cannot be modified: --") +
                   (arguments.purge           ? "purge"
@@ -69,24 +70,21 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
                   " works only when you apply a configuration"
             : "a saved plan is always applied in full: pass --node, --exclude and --only to `kiln plan -o`",
         "nothing was changed");
-    return ExitCode::usage;
-  }
-  if (!arguments.allowed_signers.empty()) {
-    screen.error("--allowed-signers checks a commit, not a saved plan: pass it to `kiln plan -o` instead",
-                 "nothing was changed");
-    return ExitCode::usage;
-  }
+  if (!arguments.allowed_signers.empty())
+    return screen.fail(
+        ExitCode::usage,
+        "--allowed-signers checks a commit, not a saved plan: pass it to `kiln plan -o` instead",
+        "nothing was changed");
   std::optional<render::SavedPlan> saved = load_saved(arguments.file, world, screen);
   if (!saved) return ExitCode::invalid;
   if (!saved->earlier_format.empty()) return refuse_earlier_format(*saved, arguments.file, screen);
   std::optional<Wanted> wanted = wanted_of(*saved, world.files, screen);
   if (!wanted) return ExitCode::invalid;
-  if (saved->sandbox != arguments.sandbox) {
-    screen.error(saved->sandbox ? "this plan was made for a sandbox: apply it with --sandbox"
-                                : "this plan was not made for a sandbox: plan again with --sandbox",
-                 "nothing was changed");
-    return ExitCode::usage;
-  }
+  if (saved->sandbox != arguments.sandbox)
+    return screen.fail(ExitCode::usage,
+                       saved->sandbox ? "this plan was made for a sandbox: apply it with --sandbox"
+                                      : "this plan was not made for a sandbox: plan again with --sandbox",
+                       "nothing was changed");
   if (saved->sandbox && !direct_at_sandbox(wanted->desired, saved->file, world, screen))
     return ExitCode::failed;
   if (!arguments.on_failed_check.empty()) wanted->desired.safety.on_failed_check = arguments.on_failed_check;

@@ -73,22 +73,13 @@ std::string why_no_audit(const Arguments& arguments) {
 }
 
 ExitCode run_audit(const Arguments& arguments, World& world, Screen& screen) {
-  if (const std::string why = why_no_audit(arguments); !why.empty()) {
-    screen.error(why, "");
-    return ExitCode::usage;
-  }
+  if (const std::string why = why_no_audit(arguments); !why.empty()) return screen.fail(ExitCode::usage, why);
   const Result<RemoteSpec> remote = northbound_to_read(arguments, world);
-  if (!remote) {
-    screen.error(remote.error().text(), "");
-    return ExitCode::failed;
-  }
+  if (!remote) return screen.fail(ExitCode::failed, remote.error().text());
   const bool of_file = remote->remotes.empty();
   const auto database = std::make_shared<const Result<ovsdb::DatabaseContent>>(
       of_file ? read_audited_file(arguments.word, world.files) : read_audited_remote(*remote));
-  if (!*database) {
-    screen.error(database->error().text(), "");
-    return ExitCode::failed;
-  }
+  if (!*database) return screen.fail(ExitCode::failed, database->error().text());
   world.discard(database);
   network::Audit audit = network::audit((*database)->tables);
   audit.source = of_file ? arguments.word : join(remote->remotes, ",");

@@ -16,31 +16,24 @@ ExitCode run_backup(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   Session session(wanted->desired, world, arguments, screen);
-  if (!arguments.survivor.empty() && !wanted->desired.nodes.contains(arguments.survivor)) {
-    screen.error(arguments.sandbox ? no_node_in_sandbox(arguments.survivor)
-                                   : "no node `" + arguments.survivor + "` in " + arguments.file,
-                 "no backup was created");
-    return ExitCode::failed;
-  }
+  if (!arguments.survivor.empty() && !wanted->desired.nodes.contains(arguments.survivor))
+    return screen.fail(ExitCode::failed,
+                       arguments.sandbox ? no_node_in_sandbox(arguments.survivor)
+                                         : "no node `" + arguments.survivor + "` in " + arguments.file,
+                       "no backup was created");
   engine::BackupOf of;
   if (!arguments.survivor.empty())
     for (const Database database : of.databases) of.survivors[database] = arguments.survivor;
   of.recipients = arguments.age_file;
   const Result<engine::Backup> backup = engine::take_backup(
       wanted->desired, session.seams(), session.limits(), world.files, arguments.folder, of);
-  if (!backup) {
-    screen.error(backup.error().text(), "no backup was created");
-    return ExitCode::failed;
-  }
+  if (!backup) return screen.fail(ExitCode::failed, backup.error().text(), "no backup was created");
   screen.result([&] { return render::backup_text(*backup, screen.out_style()); },
                 [&] { return render::json_text(render::backup_json(*backup)); });
   if (!of.recipients.empty()) screen.talk("encrypted to the keys in " + of.recipients + '\n');
   if (arguments.keep == 0) return ExitCode::done;
   const auto removed = engine::prune_backups(*backup, arguments.keep, world.files);
-  if (!removed) {
-    screen.error(removed.error().text(), "the new backup was created");
-    return ExitCode::failed;
-  }
+  if (!removed) return screen.fail(ExitCode::failed, removed.error().text(), "the new backup was created");
   for (const std::string& folder : *removed) screen.talk("removed " + folder + '\n');
   return ExitCode::done;
 }

@@ -69,23 +69,22 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
                 Screen& screen) {
   const RunInput& desired = wanted.desired;
   const bool begins = !trust.rotates && trust.elsewhere.empty();
-  if (begins && !desired.ca.is_kilns()) {
-    screen.error(
+  if (begins && !desired.ca.is_kilns())
+    return screen.fail(
+        ExitCode::gate_closed,
         "`[ca] mode` is " + desired.ca.mode + ": put ca.pem" +
             (desired.ca.is_external() ? "" : " and ca.key") + " of the new CA into " + desired.ca.dir +
             " first. If you only renewed the CA certificate and kept its key, run `kiln apply` instead",
         "nothing was changed");
-    return ExitCode::gate_closed;
-  }
   if (begins && std::ranges::any_of(trust.silent, [&](const auto& node) {
         return !desired.options.rotate_without.contains(node.first);
       })) {
     for (const std::string& silent : told_together(trust.silent)) screen.error(silent, "");
-    screen.error(
+    return screen.fail(
+        ExitCode::gate_closed,
         "unreachable nodes would be disconnected by the rotation: make them reachable, or skip them with "
         "--without NODE",
         "nothing was changed");
-    return ExitCode::gate_closed;
   }
   wanted.desired.options.new_authority = true;
   if (!begins) return bring_hosts(wanted, "ca rotate", arguments, world, screen);
@@ -101,10 +100,7 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
 
 /// `changed`: whether [ca] dir is another now.
 ExitCode tell_of_folder(const Result<bool>& changed, const CaSpec& ca, Screen& screen) {
-  if (!changed) {
-    screen.error(changed.error().text(), "no host was changed");
-    return ExitCode::failed;
-  }
+  if (!changed) return screen.fail(ExitCode::failed, changed.error().text(), "no host was changed");
   screen.result(
       [&] {
         return *changed ? "the CA is now in " + ca.dir + '\n'
@@ -123,11 +119,10 @@ void audit(const char* action, const Result<bool>& changed, const Desired& desir
 
 ExitCode set_authority(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
   const CaSpec& ca = wanted.desired.ca;
-  if (ca.mode != "provided" || world.in_terminal) {
-    screen.error("set `mode = \"provided\"` in [ca], then run: cat chain.pem key.pem | kiln ca set",
-                 "nothing was changed");
-    return ExitCode::usage;
-  }
+  if (ca.mode != "provided" || world.in_terminal)
+    return screen.fail(ExitCode::usage,
+                       "set `mode = \"provided\"` in [ca], then run: cat chain.pem key.pem | kiln ca set",
+                       "nothing was changed");
   std::string pem(std::size_t{1} << 20, '\0');
   pem.resize(static_cast<std::size_t>(world.in.read(pem.data(), std::ssize(pem)).gcount()));
   const Result<bool> changed = engine::AuthorityStore(ca, world.files, world.random, world.clock)

@@ -75,11 +75,10 @@ ExitCode reissue(const Certificates& chosen, const std::vector<std::string>& wor
     nodes.insert(certificate.status.node);
     wanted.desired.options.reissued.insert(certificate.status.fingerprint);
   }
-  if (nodes.empty()) {
-    screen.error("the CA certificate cannot be reissued: replace it with `kiln ca rotate`",
-                 "nothing was changed");
-    return ExitCode::usage;
-  }
+  if (nodes.empty())
+    return screen.fail(ExitCode::usage,
+                       "the CA certificate cannot be reissued: replace it with `kiln ca rotate`",
+                       "nothing was changed");
   wanted.desired.options.scope.renewals = true;
   wanted.desired.options.scope.only = {nodes.begin(), nodes.end()};
   const ExitCode code = converge(wanted, "certs reissue", arguments, world, screen);
@@ -98,17 +97,13 @@ ExitCode run_certs(const Arguments& arguments, World& world, Screen& screen) {
   const bool is_reissue = !words.empty() && words.front() == kReissue;
   if (is_reissue) words.erase(words.begin());
   words.insert(words.end(), arguments.nodes.begin(), arguments.nodes.end());
-  if (is_reissue && words.empty()) {
-    screen.error("name the certificates to reissue: a node, a certificate such as ovn-northd, or `all`",
-                 "nothing was changed");
-    return ExitCode::usage;
-  }
+  if (is_reissue && words.empty())
+    return screen.fail(ExitCode::usage,
+                       "name the certificates to reissue: a node, a certificate such as ovn-northd, or `all`",
+                       "nothing was changed");
   const survey::Trust trust = read(*wanted, arguments, world, screen);
   const Result<Certificates> chosen = choose(trust.certificates, words);
-  if (!chosen) {
-    screen.error(chosen.error().text(), "nothing was changed");
-    return ExitCode::usage;
-  }
+  if (!chosen) return screen.fail(ExitCode::usage, chosen.error().text(), "nothing was changed");
   return is_reissue ? reissue(*chosen, words, *wanted, arguments, world, screen)
                     : show(*chosen, trust, arguments, screen);
 }

@@ -19,10 +19,8 @@ Result<int> exec_in_sandbox(const Arguments& arguments, const World& world) {
 }
 
 ExitCode run_exec(const Arguments& arguments, World& world, Screen& screen) {
-  if (arguments.sandbox && !arguments.word.empty()) {
-    screen.error(no_node_in_sandbox(arguments.word), "");
-    return ExitCode::usage;
-  }
+  if (arguments.sandbox && !arguments.word.empty())
+    return screen.fail(ExitCode::usage, no_node_in_sandbox(arguments.word));
   if (arguments.sandbox) {
     const Result<int> code = exec_in_sandbox(arguments, world);
     if (!code) screen.error(code.error().text(), "");

@@ -48,12 +48,11 @@ ExitCode explain_slug(const std::string& slug, Screen& screen) {
   std::vector<std::string> slugs;
   for (const SlugPage& page : slug_pages()) slugs.emplace_back(page.slug);
   const std::vector<std::string> near = near_names(slug, slugs);
-  screen.error(
-      "no error or warning is called `" + slug + '`',
+  return screen.fail(
+      ExitCode::failed, "no error or warning is called `" + slug + '`',
       near.empty()
           ? "docs/reference/messages.md lists them; resource and step ids contain `/`, as in chassis/n2"
           : "did you mean `" + near.front() + "`?");
-  return ExitCode::failed;
 }
 
 /// Who wrote the first lines of the configuration that cause the changes of these resources.
@@ -97,11 +96,10 @@ ExitCode run_explain(const Arguments& arguments, World& world, Screen& screen) {
     }
   }
   const std::vector<std::string> similar = render::similar_ids(*plan, id);
-  screen.error("the plan has no resource or step `" + id + '`',
-               similar.empty()
-                   ? "resources that are up to date are not in the plan; `kiln plan --json` lists all ids"
-                   : "did you mean: " + join(similar, ", "));
-  return ExitCode::failed;
+  return screen.fail(
+      ExitCode::failed, "the plan has no resource or step `" + id + '`',
+      similar.empty() ? "resources that are up to date are not in the plan; `kiln plan --json` lists all ids"
+                      : "did you mean: " + join(similar, ", "));
 }
 
 }  // namespace

@@ -33,10 +33,8 @@ std::string router_svg(const render::Picture& picture, const render::Graphviz& g
 }
 
 ExitCode run_graph(const Arguments& arguments, World& world, Screen& screen) {
-  if (arguments.local && arguments.sandbox) {
-    screen.error("--local reads no database, so it cannot be used with --sandbox", "");
-    return ExitCode::usage;
-  }
+  if (arguments.local && arguments.sandbox)
+    return screen.fail(ExitCode::usage, "--local reads no database, so it cannot be used with --sandbox");
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   std::optional<survey::Status> status;
@@ -47,10 +45,7 @@ ExitCode run_graph(const Arguments& arguments, World& world, Screen& screen) {
   Result<render::Picture> picture =
       render::make_picture(wanted->desired, status ? &*status : nullptr, nullptr);
   if (!arguments.router.empty()) picture = render::select_router(*picture, arguments.router);
-  if (!picture) {
-    screen.error("--router: " + picture.error().text(), "");
-    return ExitCode::usage;
-  }
+  if (!picture) return screen.fail(ExitCode::usage, "--router: " + picture.error().text());
   const render::Graphviz graphviz = local_graphviz(wanted->desired, screen);
   if (arguments.format == "dot")
     screen.result(render::picture_dot(*picture));

@@ -84,27 +84,18 @@ ExitCode run_history(const Arguments& arguments, World& world, Screen& screen) {
   render::History history;
   history.cluster = wanted->desired.cluster.name;
   const Result<std::string> path = journal_of(wanted->desired, world);
-  if (!path) {
-    screen.error(path.error().text(), "");
-    return ExitCode::failed;
-  }
+  if (!path) return screen.fail(ExitCode::failed, path.error().text());
   history.journal = *path;
   history.detailed = arguments.verbose || !arguments.run.empty();
   Result<engine::PastRuns> past = read_past(history.journal, world.files);
-  if (!past) {
-    screen.error(past.error().text(), "");
-    return ExitCode::failed;
-  }
+  if (!past) return screen.fail(ExitCode::failed, past.error().text());
   history.unread = std::move(past->unread);
   if (arguments.run.empty()) {
     history.runs = newest_first(past->runs, arguments.newest);
     history.older = past->runs.size() - history.runs.size();
   } else {
     Result<engine::PastRun> run = find_run(past->runs, arguments.run, history.journal);
-    if (!run) {
-      screen.error(run.error().text(), "");
-      return ExitCode::failed;
-    }
+    if (!run) return screen.fail(ExitCode::failed, run.error().text());
     history.runs.push_back(std::move(*run));
   }
   // The local runs are printed before any host is contacted.

@@ -91,18 +91,15 @@ ExitCode run_lock(const Arguments& arguments, World& world, Screen& screen) {
   // A run that takes a node out of the deployment has a claim there, too.
   const RunInput desired = engine::find_former_nodes(wanted->desired, session.seams(), session.limits());
   if (arguments.word == "status") return show(desired, session, screen);
-  if (arguments.reason.empty()) {
-    screen.error("--reason is missing: the reason is shown to the holder of the lock", "nothing was changed");
-    return ExitCode::usage;
-  }
+  if (arguments.reason.empty())
+    return screen.fail(ExitCode::usage, "--reason is missing: the reason is shown to the holder of the lock",
+                       "nothing was changed");
   // Another deployment's turn is nobody's to end.
   const Result<engine::Planned> planned = engine::plan(desired, session.seams(), session.limits());
   if (planned)
     for (const Diag& diag : planned->diags.all())
-      if (diag.slug == "host-of-another-deployment" || diag.slug == "two-deployments") {
-        screen.error(diag.message, "nothing was changed");
-        return ExitCode::gate_closed;
-      }
+      if (diag.slug == "host-of-another-deployment" || diag.slug == "two-deployments")
+        return screen.fail(ExitCode::gate_closed, diag.message, "nothing was changed");
   Terminal terminal(*wanted, arguments, world, screen);
   return break_lease(desired, arguments, session, screen, terminal);
 }

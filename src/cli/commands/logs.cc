@@ -138,15 +138,10 @@ ExitCode run_logs(const Arguments& arguments, World& world, Screen& screen) {
   if (!wanted) return ExitCode::invalid;
   const RunInput& desired = wanted->desired;
   for (const std::string& word : arguments.words)
-    if (wanted->whole && wanted->whole->nodes.contains(word)) {
-      screen.error(no_node_in_sandbox(word), "");
-      return ExitCode::usage;
-    }
+    if (wanted->whole && wanted->whole->nodes.contains(word))
+      return screen.fail(ExitCode::usage, no_node_in_sandbox(word));
   const Result<Chosen> chosen = choose(arguments.words, desired);
-  if (!chosen) {
-    screen.error(chosen.error().text(), "");
-    return ExitCode::usage;
-  }
+  if (!chosen) return screen.fail(ExitCode::usage, chosen.error().text());
   const std::int64_t since_ms = arguments.since.empty() ? 0 : *log_since(arguments.since, world.clock.now());
   // All of a span of time, unless so many lines are asked for.
   constexpr std::size_t kNewest = 100;

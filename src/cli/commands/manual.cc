@@ -8,12 +8,10 @@ namespace {
 
 ExitCode run_completion(const Arguments& arguments, World& /*world*/, Screen& screen) {
   const std::string script = completion_script(arguments.word);
-  if (script.empty()) {
-    screen.error(arguments.word.empty() ? "SHELL is missing: bash, zsh or fish"
-                                        : "`" + arguments.word + "` is not one of bash, zsh, fish",
-                 "");
-    return ExitCode::usage;
-  }
+  if (script.empty())
+    return screen.fail(ExitCode::usage, arguments.word.empty()
+                                            ? "SHELL is missing: bash, zsh or fish"
+                                            : "`" + arguments.word + "` is not one of bash, zsh, fish");
   screen.result(script);
   return ExitCode::done;
 }
@@ -24,10 +22,9 @@ ExitCode run_man(const Arguments& arguments, World& /*world*/, Screen& screen) {
     return ExitCode::done;
   }
   const CommandSpec* const command = find_command(arguments.word);
-  if (command == nullptr) {
-    screen.error("there is no command `" + arguments.word + "`; `kiln --help` lists them", "");
-    return ExitCode::usage;
-  }
+  if (command == nullptr)
+    return screen.fail(ExitCode::usage,
+                       "there is no command `" + arguments.word + "`; `kiln --help` lists them");
   screen.result(man_page(*command));
   return ExitCode::done;
 }

@@ -227,10 +227,9 @@ ExitCode sync_provider(const RunInput& desired, const Arguments& arguments, Worl
   Session session(desired, world, arguments, screen);
   auto read = engine::read_provider_differences(desired, session.seams(), session.limits());
   screen.progress().clear_for_result();
-  if (!read) {
-    screen.error("cannot compare the rows: " + read.error().text(), "nothing was changed");
-    return ExitCode::failed;
-  }
+  if (!read)
+    return screen.fail(ExitCode::failed, "cannot compare the rows: " + read.error().text(),
+                       "nothing was changed");
   if (!*read || (*read)->differences.empty()) {
     screen.result(*read ? "No changes. The rows of the network provider match its objects.\n"
                         : "No changes. The database has no objects of the network provider.\n");
@@ -246,11 +245,9 @@ ExitCode sync_provider(const RunInput& desired, const Arguments& arguments, Worl
       count_with([](const serve::Difference& one) { return !one.changes.empty(); }), "object", "objects");
   if (!found.transaction.empty()) {
     if (arguments.check) return ExitCode::pending;
-    if (engine::needs_apply(desired, found)) {
-      screen.error("the configuration has other gateway nodes than the servers use",
-                   "run `kiln apply`, which prepares the nodes before it moves the gateways");
-      return ExitCode::failed;
-    }
+    if (engine::needs_apply(desired, found))
+      return screen.fail(ExitCode::failed, "the configuration has other gateway nodes than the servers use",
+                         "run `kiln apply`, which prepares the nodes before it moves the gateways");
     if (found.replaces_settings)
       screen.result(
           "The servers use another configuration. They will follow this one until they restart or reload.\n");
@@ -268,9 +265,9 @@ ExitCode sync_provider(const RunInput& desired, const Arguments& arguments, Worl
     screen.result("Corrected the rows of " + objects + ".\n");
   }
   if (stuck == 0) return ExitCode::done;
-  screen.error("the rows of " + count_of(stuck, "object", "objects") + " cannot be corrected",
-               "restore what is missing, or delete these objects");
-  return ExitCode::failed;
+  return screen.fail(ExitCode::failed,
+                     "the rows of " + count_of(stuck, "object", "objects") + " cannot be corrected",
+                     "restore what is missing, or delete these objects");
 }
 
 ExitCode run_provider_command(const Arguments& arguments, World& world, Screen& screen) {
@@ -281,14 +278,10 @@ ExitCode run_provider_command(const Arguments& arguments, World& world, Screen& 
                             : given.engine_user.empty()           ? "--engine-user is missing"
                             : given.engine_password.value.empty() ? "--engine-password is missing"
                                                                   : nullptr;
-  if (registers && arguments.sandbox) {
-    screen.error("`kiln provider register` does not take --sandbox: it changes a real oVirt engine", "");
-    return ExitCode::usage;
-  }
-  if (registers && wrong != nullptr) {
-    screen.error(wrong, "see `kiln provider --help`");
-    return ExitCode::usage;
-  }
+  if (registers && arguments.sandbox)
+    return screen.fail(ExitCode::usage,
+                       "`kiln provider register` does not take --sandbox: it changes a real oVirt engine");
+  if (registers && wrong != nullptr) return screen.fail(ExitCode::usage, wrong, "see `kiln provider --help`");
   std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   if (arguments.word == "sync") return sync_provider(wanted->desired, arguments, world, screen);

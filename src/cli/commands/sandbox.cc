@@ -14,11 +14,6 @@
 namespace kiln::cli {
 namespace {
 
-ExitCode sandbox_failure(const Error& error, Screen& screen) {
-  screen.error(error.text(), "");
-  return ExitCode::failed;
-}
-
 /// The release that --ovn or [packages] `ovn` asks for, or "". Nothing if the configuration is invalid.
 std::optional<std::string> wanted_release(const Arguments& arguments, const World& world, Screen& screen) {
   if (arguments.file == Arguments{}.file && !world.files.is_there(arguments.file)) return arguments.release;
@@ -32,7 +27,7 @@ ExitCode sandbox_fetch(const std::string& release, const World& world, Screen& s
   const auto fetched = sandbox::fetch(release, world.environment, [&](const std::string& step) {
     if (screen.progress_mode() != render::ProgressMode::quiet) screen.talk(step + '\n');
   });
-  if (!fetched) return sandbox_failure(fetched.error(), screen);
+  if (!fetched) return screen.fail(ExitCode::failed, fetched.error().text());
   screen.result(fetched->bin.empty()
                     ? fmt::format("OVN {} is already installed\n", fetched->version)
                     : fmt::format("OVN {} is ready in {}\n", fetched->version, fetched->bin));
@@ -48,15 +43,14 @@ ExitCode sandbox_up(const std::string& release, const Arguments& arguments, cons
     Result<> usable = running->check();
     if (usable && !sandbox::is_of_release(running->version, arguments.release))
       usable = fail(ErrorCode::failed, "the sandbox is already running with OVN " + running->version);
-    if (!usable) {
-      screen.error(usable.error().text(), "stop it first with `kiln sandbox down" + file + '`');
-      return ExitCode::failed;
-    }
+    if (!usable)
+      return screen.fail(ExitCode::failed, usable.error().text(),
+                         "stop it first with `kiln sandbox down" + file + '`');
   } else {
     const auto ovn = choose_installation(release, arguments, world, screen);
-    if (!ovn) return sandbox_failure(ovn.error(), screen);
+    if (!ovn) return screen.fail(ExitCode::failed, ovn.error().text());
     running = sandbox::start_detached(arguments.file, *ovn, world.environment);
-    if (!running) return sandbox_failure(running.error(), screen);
+    if (!running) return screen.fail(ExitCode::failed, running.error().text());
   }
   screen.result(fmt::format(
       "the sandbox is {0}running in {1} (OVN {2})\n\nNext:\n  kiln apply --sandbox{3}\n"
@@ -68,13 +62,13 @@ ExitCode sandbox_up(const std::string& release, const Arguments& arguments, cons
 ExitCode sandbox_run(const std::string& release, const Arguments& arguments, const World& world,
                      Screen& screen) {
   const auto ovn = choose_installation(release, arguments, world, screen);
-  if (!ovn) return sandbox_failure(ovn.error(), screen);
+  if (!ovn) return screen.fail(ExitCode::failed, ovn.error().text());
   const auto temporary = sandbox::start_temporary(*ovn, world.environment);
-  if (!temporary) return sandbox_failure(temporary.error(), screen);
+  if (!temporary) return screen.fail(ExitCode::failed, temporary.error().text());
   sandbox::Variables variables = temporary->sandbox.variables(world.environment("PATH"));
   variables["KILN_SANDBOX"] = temporary->sandbox.directory;
   const Result<int> code = sandbox::run_in_foreground(arguments.remote, variables);
-  if (!code) return sandbox_failure(code.error(), screen);
+  if (!code) return screen.fail(ExitCode::failed, code.error().text());
   const Result<> intact = temporary->sandbox.check();
   if (!intact) screen.error(intact.error().text(), "");
   return *code == 0 && !intact ? ExitCode::failed : static_cast<ExitCode>(*code);
@@ -90,9 +84,9 @@ ExitCode use_sandbox(const Arguments& arguments, const World& world, Screen& scr
     screen.result("no sandbox runs for " + arguments.file + '\n');
     return ExitCode::done;
   }
-  if (!found) return sandbox_failure(found.error(), screen);
+  if (!found) return screen.fail(ExitCode::failed, found.error().text());
   const Result<> done = arguments.word == "down" ? found->stop() : found->check();
-  if (!done) return sandbox_failure(done.error(), screen);
+  if (!done) return screen.fail(ExitCode::failed, done.error().text());
   std::string text;
   if (arguments.word == "env")
     for (const auto& [name, value] : found->variables(world.environment("PATH")))
@@ -106,12 +100,10 @@ ExitCode use_sandbox(const Arguments& arguments, const World& world, Screen& scr
 }
 
 ExitCode run_sandbox(const Arguments& arguments, World& world, Screen& screen) {
-  if ((arguments.word == "run") == arguments.remote.empty()) {
-    screen.error(arguments.remote.empty() ? "`kiln sandbox run` needs `--` and a command"
-                                          : "only `kiln sandbox run` takes a command",
-                 "");
-    return ExitCode::usage;
-  }
+  if ((arguments.word == "run") == arguments.remote.empty())
+    return screen.fail(ExitCode::usage, arguments.remote.empty()
+                                            ? "`kiln sandbox run` needs `--` and a command"
+                                            : "only `kiln sandbox run` takes a command");
   if (arguments.word != "up" && arguments.word != "run" && arguments.word != "fetch")
     return use_sandbox(arguments, world, screen);
   const std::optional<std::string> release = wanted_release(arguments, world, screen);

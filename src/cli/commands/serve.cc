@@ -198,10 +198,8 @@ Result<> serve_until_stopped(config::Loaded& loaded, const ProviderSpec& in_file
 }
 
 ExitCode run_serve(const Arguments& arguments, World& world, Screen& screen) {
-  if (!arguments.release.empty() && !arguments.sandbox) {
-    screen.error("--ovn needs --sandbox", "");
-    return ExitCode::usage;
-  }
+  if (!arguments.release.empty() && !arguments.sandbox)
+    return screen.fail(ExitCode::usage, "--ovn needs --sandbox");
   config::Loaded loaded = load_for_serving(arguments, world);
   if (!loaded.desired) {
     screen.findings(loaded.diags, loaded.sources);

@@ -14,10 +14,7 @@ ExitCode run_sudoers(const Arguments& arguments, World& world, Screen& screen) {
   std::set<std::string> users;
   for (const auto& [name, node] : wanted->desired.nodes)
     if (node.ssh.become == "sudo" && wanted->desired.options.scope.has(name)) users.insert(node.ssh.user);
-  if (users.empty()) {
-    screen.error("no node has `become = \"sudo\"`", "");
-    return ExitCode::failed;
-  }
+  if (users.empty()) return screen.fail(ExitCode::failed, "no node has `become = \"sudo\"`");
   std::string text = "# /etc/sudoers.d/kiln, mode 0440. This rule grants full root access.\n";
   for (const std::string& user : users) text += '"' + user + "\" ALL=(root) NOPASSWD: /bin/sh -s\n";
   screen.result(text);

@@ -66,10 +66,7 @@ ExitCode run_support(const Arguments& arguments, World& world, Screen& screen) {
   // Only the whole configuration names the secrets to remove.
   const Desired& whole = wanted->whole ? *wanted->whole : static_cast<const Desired&>(wanted->desired);
   if (done) done = pack_support(support_texts(*wanted, session, world), to, whole, world.files);
-  if (!done) {
-    screen.error(done.error().text(), "no archive was written");
-    return ExitCode::failed;
-  }
+  if (!done) return screen.fail(ExitCode::failed, done.error().text(), "no archive was written");
   screen.result("wrote " + to + "\nIt contains names, addresses and logs: review it before you send it.\n");
   return ExitCode::done;
 }

@@ -39,10 +39,9 @@ Result<std::unique_ptr<checks::Testbed>> testbed_for_trace(const Desired& desire
 
 ExitCode run_trace(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<checks::Service> service = checks::Service::parse(arguments.operands[2]);
-  if (!service) {
-    screen.error('`' + arguments.operands[2] + "` is not a service: write tcp/PORT, udp/PORT or icmp", "");
-    return ExitCode::usage;
-  }
+  if (!service)
+    return screen.fail(ExitCode::usage,
+                       '`' + arguments.operands[2] + "` is not a service: write tcp/PORT, udp/PORT or icmp");
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   std::optional<checks::LiveRows> live;
@@ -51,10 +50,7 @@ ExitCode run_trace(const Arguments& arguments, World& world, Screen& screen) {
       wanted->whole ? std::optional(with_simulated_workloads(desired, *wanted->whole)) : std::nullopt;
   const auto testbed =
       testbed_for_trace(desired, simulated ? *simulated : desired, arguments, world, screen, live);
-  if (!testbed) {
-    screen.error(testbed.error().text(), "");
-    return ExitCode::failed;
-  }
+  if (!testbed) return screen.fail(ExitCode::failed, testbed.error().text());
   const Result<checks::ProbeResult> result =
       checks::trace(arguments.operands[0], arguments.operands[1], *service, **testbed);
   if (!result) {

@@ -35,10 +35,7 @@ ExitCode run_verify(const Arguments& arguments, World& world, Screen& screen) {
   Result<std::vector<StepReport>> results = simulated
                                                 ? verify_sandbox(*simulated, desired, session)
                                                 : engine::verify(desired, session.seams(), session.limits());
-  if (!results) {
-    screen.error(results.error().text(), "nothing was verified");
-    return ExitCode::failed;
-  }
+  if (!results) return screen.fail(ExitCode::failed, results.error().text(), "nothing was verified");
   std::vector<StepReport>& checks = *results;
   // An apply to a sandbox leaves the checks out, unless they guard it.
   const bool is_unrecorded = simulated && !desired.safety.guards_changes();
