@@ -2,9 +2,9 @@
 #include "cli/log_since.h"
 
 #include <algorithm>
-#include <map>
 
 #include "base/number.h"
+#include "base/time_span.h"
 #include "config/decoding/format.h"
 
 namespace kiln::cli {
@@ -51,17 +51,17 @@ std::string take_diagnostics(Arguments& arguments, const std::string& value) {
   return "";
 }
 
-std::string take_lock_timeout(Arguments& arguments, const std::string& value) {
-  constexpr std::size_t kMost = 86'400;
-  const std::map<char, std::size_t> units{{'s', 1}, {'m', 60}, {'h', 3600}, {'d', 86'400}};
-  const auto unit = value.empty() ? units.end() : units.find(value.back());
-  const std::string digits = unit == units.end() ? value : value.substr(0, value.size() - 1);
-  if (value == "0" || value == "0s") return "";
-  std::size_t count = 0;
-  if (!take_number(count, digits, kMost).empty() || count * (unit == units.end() ? 1 : unit->second) > kMost)
+std::string take_seconds(int& taken, const std::string& value) {
+  const std::string text = number_in<std::size_t>(value) ? value + 's' : value;
+  const Duration span = read_time_span(text).value_or(Duration{0});
+  if ((span == Duration{0} && text != "0s") || span > std::chrono::days(1))
     return "`" + value + "` is not a duration such as 90s or 5m (the maximum is 1d)";
-  arguments.lock_timeout_s = static_cast<int>(count * (unit == units.end() ? 1 : unit->second));
+  taken = static_cast<int>(span / std::chrono::seconds(1));
   return "";
+}
+
+std::string take_lock_timeout(Arguments& arguments, const std::string& value) {
+  return take_seconds(arguments.lock_timeout_s, value);
 }
 
 std::string take_pattern(Arguments& arguments, const std::string& value) {

@@ -18,6 +18,7 @@ std::string take_allow_delete(Arguments& arguments, const std::string& value);
 std::string take_database(Arguments& arguments, const std::string& value);
 std::string take_diagnostics(Arguments& arguments, const std::string& value);
 /// "90s", "5m", "1h" or seconds.
+std::string take_seconds(int& taken, const std::string& value);
 std::string take_lock_timeout(Arguments& arguments, const std::string& value);
 std::string take_pattern(Arguments& arguments, const std::string& value);
 /// "text", "json", "markdown" or "html".

@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 #include <set>
 #include <utility>
-#include <variant>
 
 #include "base/quote.h"
 #include "base/text.h"
@@ -62,11 +61,6 @@ ExitCode exit_code_of(engine::Ending ending) {
       return ExitCode::restore_failed;
   }
   return ExitCode::failed;
-}
-
-bool step_creates_ca(const Step& step) {
-  return std::ranges::any_of(
-      step.actions, [](const Action& action) { return std::holds_alternative<CreateAuthority>(action); });
 }
 
 bool has_unlisted_deferral(const Plan& plan, const std::vector<Change>& listed) {
@@ -134,7 +128,7 @@ void Terminal::show_recovery(const planner::Recovery& recovery, Database databas
 
 void Terminal::begins(const Plan& plan) {
   // `kiln ca` reports its own changes to the CA directory.
-  if (arguments_.command != "ca" && std::ranges::any_of(plan.steps, step_creates_ca)) creates_ca_ = true;
+  if (arguments_.command != "ca" && engine::has_action<CreateAuthority>(plan)) creates_ca_ = true;
   screen_.progress().clear();
   const bool is_shown = screen_.progress_mode() == render::ProgressMode::live;
   const std::string journal = is_shown ? read_journal_of(wanted_.desired, world_).value_or("") : "";

@@ -8,6 +8,7 @@
 #include "engine/backup/last_backup.h"
 #include "engine/carry_out.h"
 #include "engine/checking/change_guard.h"
+#include "engine/proof/propagate.h"
 #include "engine/proof/prove.h"
 #include "engine/safety/address_guard.h"
 #include "engine/safety/recheck.h"
@@ -58,13 +59,6 @@ bool is_approved(const Plan& plan, const std::set<ResourceId>& shown) {
            return change.verb == Verb::defer ||
                   ((change.verb == Verb::create || change.verb == Verb::update) && shown.contains(change.id));
          });
-}
-
-bool has_northbound_transaction(const Step& step) {
-  return std::ranges::any_of(step.actions, [](const Action& action) {
-    const auto* transact = std::get_if<Transact>(&action);
-    return transact && transact->database == Database::northbound;
-  });
 }
 
 /// True if the plan creates or converts the northbound database, which may then take more defaults.

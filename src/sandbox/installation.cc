@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "base/version.h"
+#include "sandbox/directories.h"
 #include "transport/process.h"
 
 namespace kiln::sandbox {
@@ -96,10 +97,9 @@ Result<Installation> open_fetched(const std::string& directory) {
 std::vector<Installation> fetched_releases(const std::string& cache) {
   std::vector<Installation> found;
   if (!check_private(cache)) return found;
-  std::error_code error;
-  for (fs::directory_iterator entry(cache, error), end; !error && entry != end; entry.increment(error))
-    if (!entry->path().filename().native().starts_with('.'))
-      if (Result<Installation> release = open_fetched(entry->path())) found.push_back(std::move(*release));
+  for (const fs::path& entry : entries_of(cache))
+    if (!entry.filename().native().starts_with('.'))
+      if (Result<Installation> release = open_fetched(entry)) found.push_back(std::move(*release));
   std::ranges::sort(found, std::greater(),
                     [](const Installation& one) { return version_numbers(one.version); });
   return found;

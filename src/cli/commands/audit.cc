@@ -16,8 +16,6 @@
 namespace kiln::cli {
 namespace {
 
-constexpr const char* kNorthboundName = "OVN_Northbound";
-
 std::string take_audit_format(Arguments& arguments, const std::string& value) {
   arguments.json = arguments.json || value == "json";
   if (value == "sarif") arguments.diagnostics = render::DiagFormat::sarif;
@@ -33,7 +31,7 @@ Result<ovsdb::DatabaseContent> read_audited_file(const std::string& path, const 
                   start && !start->starts_with("OVSDB ") ? start : files.read(path));
   Result<ovsdb::DatabaseContent> database = ovsdb::read_database_file(content);
   if (!database) return fail(ErrorCode::malformed, "cannot audit " + path + ": " + database.error().text());
-  if (database->name != kNorthboundName)
+  if (database->name != schema_name(Database::northbound))
     return fail(ErrorCode::malformed, "cannot audit " + path + ": it holds " + database->name +
                                           "; give the file of the northbound database, usually ovnnb_db.db");
   return database;
@@ -42,13 +40,13 @@ Result<ovsdb::DatabaseContent> read_audited_file(const std::string& path, const 
 Result<ovsdb::DatabaseContent> read_audited_remote(const RemoteSpec& spec) {
   constexpr Duration kConnectTimeout{20'000};
   constexpr Duration kReadTimeout{600'000};
-  std::vector<ovsdb::Remote> remotes;
-  for (const std::string& text : spec.remotes) remotes.push_back(*ovsdb::Remote::parse(text));
+  const std::string name(schema_name(Database::northbound));
   // Any member will do: an audit needs a consistent copy, and not the newest one.
   std::vector<std::string> errors;
-  for (const ovsdb::Remote& remote : remotes) {
-    const ovsdb::MemberReport member = ask_member(remote, {spec.private_key, spec.certificate, spec.ca_cert},
-                                                  kNorthboundName, kConnectTimeout);
+  for (const std::string& text : spec.remotes) {
+    const ovsdb::Remote remote = *ovsdb::Remote::parse(text);
+    const ovsdb::MemberReport member =
+        ask_member(remote, {spec.private_key, spec.certificate, spec.ca_cert}, name, kConnectTimeout);
     if (!member.status || !member.status->connected) {
       errors.push_back(remote.text() + ": " +
                        (member.status ? "it is not connected to its cluster" : member.status.error().text()));
@@ -56,8 +54,8 @@ Result<ovsdb::DatabaseContent> read_audited_remote(const RemoteSpec& spec) {
     }
     ovsdb::TableColumns columns{{"NB_Global", {}}};
     for (const RowKind* kind : catalog::row_kinds()) columns[kind->table] = {};
-    KILN_TRY_ASSIGN(ovsdb::Snapshot snapshot, member.client->read(kNorthboundName, columns, kReadTimeout));
-    return ovsdb::DatabaseContent{kNorthboundName, member.status->schema_version, std::move(snapshot.tables)};
+    KILN_TRY_ASSIGN(ovsdb::Snapshot snapshot, member.client->read(name, columns, kReadTimeout));
+    return ovsdb::DatabaseContent{name, member.status->schema_version, std::move(snapshot.tables)};
   }
   return fail(ErrorCode::unreachable, "cannot read the northbound database: " + join(errors, "; "));
 }

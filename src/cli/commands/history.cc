@@ -25,9 +25,8 @@ std::string take_newest(Arguments& arguments, const std::string& value) {
 
 /// A journal that is not there is an empty one.
 Result<engine::PastRuns> read_past(const std::string& path, const FileIo& files) {
-  const Result<std::string> text = files.read(path);
-  if (!text && text.error().code() != ErrorCode::not_found) return std::unexpected(text.error());
-  return engine::read_journal(text ? *text : "");
+  KILN_TRY_ASSIGN(const std::optional<std::string> text, files.read_if_there(path));
+  return engine::read_journal(text.value_or(""));
 }
 
 /// The one whose id begins so.
@@ -51,10 +50,7 @@ std::vector<engine::PastRun> newest_first(std::vector<engine::PastRun> runs, std
 }
 
 std::string take_host_timeout(Arguments& arguments, const std::string& value) {
-  Arguments parsed;
-  std::string problem = take_lock_timeout(parsed, value);
-  arguments.host_timeout_s = parsed.lock_timeout_s;
-  return problem;
+  return take_seconds(arguments.host_timeout_s, value);
 }
 
 void add_runs_of_others(const Desired& desired, const std::vector<engine::PastRun>& here, Session& session,

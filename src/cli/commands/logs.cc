@@ -145,8 +145,7 @@ ExitCode run_logs(const Arguments& arguments, World& world, Screen& screen) {
   const std::int64_t since_ms = arguments.since.empty() ? 0 : *log_since(arguments.since, world.clock.now());
   // All of a span of time, unless so many lines are asked for.
   constexpr std::size_t kNewest = 100;
-  constexpr std::size_t kMost = 10000;
-  const std::size_t most = arguments.lines > 0 ? arguments.lines : since_ms > 0 ? kMost : kNewest;
+  const std::size_t most = arguments.lines > 0 ? arguments.lines : since_ms > 0 ? kMostLines : kNewest;
 
   Session session(desired, world, arguments, screen);
   sandbox::SandboxLogs sandbox_logs(desired.sandbox);

@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "engine/backup/backup.h"
+#include "engine/safety/safeguards.h"
 #include "ovsdb/standalone.h"
 #include "planner/ending.h"
 
@@ -25,14 +26,6 @@ Result<Dropped> dropped(const HostName& host, Database database, const Backup& b
     return fail(ErrorCode::failed, facts.unknown(host, look).value_or("the schema file does not exist"));
   KILN_TRY_ASSIGN(const std::string copy, files.read(backup.path_of(*backup.find(database))));
   return ovsdb::without_place(copy, schema->content);
-}
-
-template <typename Kind>
-bool plans_action(const Plan& plan) {
-  return std::ranges::any_of(plan.steps, [](const Step& step) {
-    return std::ranges::any_of(step.actions,
-                               [](const Action& action) { return std::holds_alternative<Kind>(action); });
-  });
 }
 
 /// The holder with the newest file, if a trial copy of that file succeeds.
@@ -102,7 +95,7 @@ BackupSources find_backup_sources(const Plan& plan, const Desired& desired, Sess
     of.databases.push_back(database);
     of.holders.insert(of.holders.end(), holders.begin(), holders.end());
   }
-  if (plans_action<RetireDatabase>(plan)) add_unreadable_files(leaving, session, sources);
+  if (has_action<RetireDatabase>(plan)) add_unreadable_files(leaving, session, sources);
   const std::vector<Database> running = served(desired, of, session.seams(), session.limits());
   for (const auto& [database, holders] : leaving) {
     if (std::ranges::find(running, database) != running.end()) continue;
@@ -123,9 +116,9 @@ BackupSources find_backup_sources(const Plan& plan, const Desired& desired, Sess
 std::optional<Refusal> check_missing_backups(const Plan& plan, const BackupSources& sources) {
   if (sources.missing.empty()) return std::nullopt;
   const std::string problem = join(sources.missing, "; ");
-  if (plans_action<RemoveKept>(plan))
+  if (has_action<RemoveKept>(plan))
     return Refusal{Ending::failed, problem + "; fix this, or omit --purge to keep the files on the nodes"};
-  if (plans_action<ConvertDatabase>(plan)) return Refusal{Ending::failed, problem};
+  if (has_action<ConvertDatabase>(plan)) return Refusal{Ending::failed, problem};
   return std::nullopt;
 }
 
@@ -162,7 +155,7 @@ Result<HostName> find_newest_file(Database database, const std::vector<HostName>
 
 std::optional<Refusal> check_purge(const Plan& plan, const Desired& desired, Session& session,
                                    Observer& observer) {
-  if (!plans_action<RemoveKept>(plan)) return std::nullopt;
+  if (!has_action<RemoveKept>(plan)) return std::nullopt;
   const planner::Holders ending = planner::ending_databases(plan);
   if (ending.size() < 2 &&
       std::ranges::none_of(desired.nodes, [](const auto& node) { return node.second.stays(); })) {

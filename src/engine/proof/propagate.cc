@@ -73,15 +73,17 @@ class Followers {
 
 }  // namespace
 
-bool wrote_northbound(const Plan& plan, const Report& report) {
-  const auto writes = [](const Action& action) {
+bool has_northbound_transaction(const Step& step) {
+  return std::ranges::any_of(step.actions, [](const Action& action) {
     const auto* transact = std::get_if<Transact>(&action);
     return transact && transact->database == Database::northbound;
-  };
+  });
+}
+
+bool wrote_northbound(const Plan& plan, const Report& report) {
   return std::ranges::any_of(plan.steps, [&](const Step& step) {
     const auto done = std::ranges::find(report.steps, step.id, &StepReport::step);
-    return done != report.steps.end() && done->status == StepStatus::done &&
-           std::ranges::any_of(step.actions, writes);
+    return done != report.steps.end() && done->status == StepStatus::done && has_northbound_transaction(step);
   });
 }
 

@@ -17,6 +17,7 @@ inline constexpr Duration kPropagateDeadline{30000};
 
 /// A step that is done has written rows of the northbound.
 bool wrote_northbound(const Plan& plan, const Report& report);
+bool has_northbound_transaction(const Step& step);
 
 /// Raises nb_cfg, and waits for ovn-northd and these chassis. A line for each that has not followed in the
 /// end; none: everybody has. A request without an answer is sent again: a number more costs nothing.

@@ -12,17 +12,8 @@
 namespace kiln::engine {
 namespace {
 
-/// One of its actions is of these sorts.
-template <typename... Sorts>
-bool has_any(const Plan& plan) {
-  return std::ranges::any_of(plan.steps, [](const Step& step) {
-    return std::ranges::any_of(
-        step.actions, [](const Action& action) { return (std::holds_alternative<Sorts>(action) || ...); });
-  });
-}
-
 bool signs(const Plan& plan) {
-  return has_any<CreateAuthority, WriteTrust, IssueCertificate>(plan);
+  return has_action<CreateAuthority, WriteTrust, IssueCertificate>(plan);
 }
 
 std::optional<Refusal> refusal_for(const Plan& plan, Reason reason) {
@@ -100,7 +91,7 @@ std::optional<Refusal> refusal_with(const std::vector<std::string>& reasons, con
 }
 
 bool makes_databases(const Plan& plan) {
-  return has_any<CreateDatabase, AdoptDatabase>(plan);
+  return has_action<CreateDatabase, AdoptDatabase>(plan);
 }
 
 bool waits_for_members(const Plan& plan) {

@@ -1,7 +1,9 @@
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "engine/observer.h"
@@ -41,6 +43,15 @@ std::optional<Refusal> check_loss_accepted(const Plan& plan, const Policy& polic
 /// Lists the reasons below the heading.
 std::optional<Refusal> refusal_with(const std::vector<std::string>& reasons, const std::string& heading,
                                     Ending ending = Ending::refused);
+
+/// Whether a step of the plan has an action of one of these types.
+template <typename... Types>
+bool has_action(const Plan& plan) {
+  return std::ranges::any_of(plan.steps, [](const Step& step) {
+    return std::ranges::any_of(
+        step.actions, [](const Action& action) { return (std::holds_alternative<Types>(action) || ...); });
+  });
+}
 
 /// It makes a database whose rows, if it ever had any, are lost.
 bool makes_databases(const Plan& plan);
