@@ -14,6 +14,9 @@
 
 namespace kiln::cli {
 
+/// The state after most errors.
+inline constexpr const char* kUnchanged = "nothing was changed";
+
 /// stdout and stderr of one command: the result on the one, talk on the other. Before either, what shows how
 /// a run goes on is taken off the screen.
 class Screen {

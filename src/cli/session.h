@@ -32,6 +32,13 @@ struct Wanted {
 /// The file, read and checked: findings are shown, and nothing is returned if one is an error.
 std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Screen& screen);
 
+/// The `run` of a command that first loads the configuration, and ends if that is invalid.
+template <ExitCode (*kRun)(Wanted&, const Arguments&, World&, Screen&)>
+ExitCode with_wanted(const Arguments& arguments, World& world, Screen& screen) {
+  std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
+  return wanted ? kRun(*wanted, arguments, world, screen) : ExitCode::invalid;
+}
+
 /// Whether this is a trace through the rows of the deployment or the sandbox, not those of the configuration.
 inline bool reads_live_rows(const Arguments& arguments) {
   return arguments.live || (arguments.sandbox && arguments.command == "trace");

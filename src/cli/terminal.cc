@@ -9,7 +9,6 @@
 
 #include "base/quote.h"
 #include "base/text.h"
-#include "cli/approval.h"
 #include "engine/history/remembered.h"
 #include "engine/safety/safeguards.h"
 #include "render/backup_text.h"
@@ -144,8 +143,16 @@ void Terminal::tell(const std::string& line) {
 }
 
 bool Terminal::approves(const Plan& plan) {
-  const std::string question = question_.empty() ? render::approval_question(plan) : question_;
-  return check_approval(question, arguments_, screen_) == ExitCode::done;
+  return agrees_to(question_.empty() ? render::approval_question(plan) : question_);
+}
+
+bool Terminal::agrees_to(const std::string& question) {
+  if (screen_.can_ask() && screen_.agreed(question)) return true;
+  if (screen_.can_ask())
+    screen_.stopped("not approved", kUnchanged);
+  else
+    screen_.error("cannot ask for approval without a terminal; use --auto-approve", kUnchanged);
+  return false;
 }
 
 bool Terminal::accepts_loss(const Plan& /*plan*/) {
@@ -153,8 +160,17 @@ bool Terminal::accepts_loss(const Plan& /*plan*/) {
   const char* const loss = arguments_.command == "destroy"   ? "Everything listed above will be deleted."
                            : arguments_.command == "restore" ? "These rows will be replaced."
                                                              : "The lost databases will be recreated empty.";
-  return check_name(cluster, fmt::format("{} Type the cluster name ({}) to confirm: ", loss, cluster),
-                    arguments_, screen_) == ExitCode::done;
+  std::string name = arguments_.cluster;
+  if (name.empty() && !screen_.can_ask()) {
+    screen_.error("cannot ask for confirmation without a terminal; use --name with the cluster name",
+                  kUnchanged);
+    return false;
+  }
+  if (name.empty())
+    name = screen_.answer_to(fmt::format("{} Type the cluster name ({}) to confirm: ", loss, cluster));
+  if (name != cluster)
+    screen_.error("`" + name + "` does not match the cluster name `" + cluster + '`', kUnchanged);
+  return name == cluster;
 }
 
 bool Terminal::may_contact(const NodeSpec& node) {

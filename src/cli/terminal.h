@@ -31,6 +31,8 @@ class Terminal : public engine::Observer {
   bool accepts_loss(const Plan& plan) override;
   bool may_contact(const NodeSpec& node) override;
   bool has_asked() const override { return screen_.asked() > 0; }
+  /// Asks, and reports why not if the answer is no. Callers skip it with --auto-approve.
+  bool agrees_to(const std::string& question);
 
   // The last words of a run, each with the exit code that it comes to.
 
@@ -41,7 +43,7 @@ class Terminal : public engine::Observer {
   /// Why the plan is not carried out any more. `is_result`: there will be no other.
   void show_stale(const std::string& plan_id, const std::vector<planner::Stale>& stale, bool is_result);
 
- private:
+ protected:
   const Wanted& wanted_;
   const Arguments& arguments_;
   const World& world_;

@@ -37,8 +37,7 @@ ExitCode refuse_earlier_format(const render::SavedPlan& saved, const std::string
 /// The plan was the result of an earlier command, so it is not part of this one's.
 class SavedPlanTerminal : public Terminal {
  public:
-  SavedPlanTerminal(const Wanted& wanted, const Arguments& arguments, World& world, Screen& screen)
-      : Terminal(wanted, arguments, world, screen), arguments_(arguments), screen_(screen) {}
+  using Terminal::Terminal;
 
   void show(const engine::Planned& planned) override {
     if (planned.plan.steps.empty() && planned.plan.troubles.empty()) return;
@@ -46,10 +45,6 @@ class SavedPlanTerminal : public Terminal {
                                    screen_.err_style(), arguments_.verbose, arguments_.full) +
                  '\n');
   }
-
- private:
-  const Arguments& arguments_;
-  Screen& screen_;
 };
 
 }  // namespace
@@ -69,12 +64,11 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
                                              : "convert-without") +
                   " works only when you apply a configuration"
             : "a saved plan is always applied in full: pass --node, --exclude and --only to `kiln plan -o`",
-        "nothing was changed");
+        kUnchanged);
   if (!arguments.allowed_signers.empty())
     return screen.fail(
         ExitCode::usage,
-        "--allowed-signers checks a commit, not a saved plan: pass it to `kiln plan -o` instead",
-        "nothing was changed");
+        "--allowed-signers checks a commit, not a saved plan: pass it to `kiln plan -o` instead", kUnchanged);
   std::optional<render::SavedPlan> saved = load_saved(arguments.file, world, screen);
   if (!saved) return ExitCode::invalid;
   if (!saved->earlier_format.empty()) return refuse_earlier_format(*saved, arguments.file, screen);
@@ -84,7 +78,7 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
     return screen.fail(ExitCode::usage,
                        saved->sandbox ? "this plan was made for a sandbox: apply it with --sandbox"
                                       : "this plan was not made for a sandbox: plan again with --sandbox",
-                       "nothing was changed");
+                       kUnchanged);
   if (saved->sandbox && !direct_at_sandbox(wanted->desired, saved->file, world, screen))
     return ExitCode::failed;
   if (!arguments.on_failed_check.empty()) wanted->desired.safety.on_failed_check = arguments.on_failed_check;

@@ -12,11 +12,9 @@
 namespace kiln::cli {
 namespace {
 
-ExitCode run_backup(const Arguments& arguments, World& world, Screen& screen) {
-  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;
-  Session session(wanted->desired, world, arguments, screen);
-  if (!arguments.survivor.empty() && !wanted->desired.nodes.contains(arguments.survivor))
+ExitCode run_backup(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
+  Session session(wanted.desired, world, arguments, screen);
+  if (!arguments.survivor.empty() && !wanted.desired.nodes.contains(arguments.survivor))
     return screen.fail(ExitCode::failed,
                        arguments.sandbox ? no_node_in_sandbox(arguments.survivor)
                                          : "no node `" + arguments.survivor + "` in " + arguments.file,
@@ -25,8 +23,8 @@ ExitCode run_backup(const Arguments& arguments, World& world, Screen& screen) {
   if (!arguments.survivor.empty())
     for (const Database database : of.databases) of.survivors[database] = arguments.survivor;
   of.recipients = arguments.age_file;
-  const Result<engine::Backup> backup = engine::take_backup(
-      wanted->desired, session.seams(), session.limits(), world.files, arguments.folder, of);
+  const Result<engine::Backup> backup = engine::take_backup(wanted.desired, session.seams(), session.limits(),
+                                                            world.files, arguments.folder, of);
   if (!backup) return screen.fail(ExitCode::failed, backup.error().text(), "no backup was created");
   screen.result([&] { return render::backup_text(*backup, screen.out_style()); },
                 [&] { return render::json_text(render::backup_json(*backup)); });
@@ -73,7 +71,7 @@ CommandSpec backup_command() {
                   kDiagnostics,
                   kJson,
                   kJsonInto},
-      .run = run_backup};
+      .run = with_wanted<run_backup>};
 }
 
 }  // namespace kiln::cli

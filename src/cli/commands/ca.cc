@@ -75,7 +75,7 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
         "`[ca] mode` is " + desired.ca.mode + ": put ca.pem" +
             (desired.ca.is_external() ? "" : " and ca.key") + " of the new CA into " + desired.ca.dir +
             " first. If you only renewed the CA certificate and kept its key, run `kiln apply` instead",
-        "nothing was changed");
+        kUnchanged);
   if (begins && std::ranges::any_of(trust.silent, [&](const auto& node) {
         return !desired.options.rotate_without.contains(node.first);
       })) {
@@ -84,7 +84,7 @@ ExitCode rotate(const survey::Trust& trust, Wanted& wanted, const Arguments& arg
         ExitCode::gate_closed,
         "unreachable nodes would be disconnected by the rotation: make them reachable, or skip them with "
         "--without NODE",
-        "nothing was changed");
+        kUnchanged);
   }
   wanted.desired.options.new_authority = true;
   if (!begins) return bring_hosts(wanted, "ca rotate", arguments, world, screen);
@@ -122,7 +122,7 @@ ExitCode set_authority(Wanted& wanted, const Arguments& arguments, World& world,
   if (ca.mode != "provided" || world.in_terminal)
     return screen.fail(ExitCode::usage,
                        "set `mode = \"provided\"` in [ca], then run: cat chain.pem key.pem | kiln ca set",
-                       "nothing was changed");
+                       kUnchanged);
   std::string pem(std::size_t{1} << 20, '\0');
   pem.resize(static_cast<std::size_t>(world.in.read(pem.data(), std::ssize(pem)).gcount()));
   const Result<bool> changed = engine::AuthorityStore(ca, world.files, world.random, world.clock)
@@ -137,21 +137,19 @@ ExitCode set_authority(Wanted& wanted, const Arguments& arguments, World& world,
   return code;
 }
 
-ExitCode run_ca(const Arguments& arguments, World& world, Screen& screen) {
-  std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;
-  if (arguments.word == "set") return set_authority(*wanted, arguments, world, screen);
-  if (const CaSpec& ca = wanted->desired.ca; arguments.word == "init") {
+ExitCode run_ca(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
+  if (arguments.word == "set") return set_authority(wanted, arguments, world, screen);
+  if (const CaSpec& ca = wanted.desired.ca; arguments.word == "init") {
     engine::AuthorityStore store(ca, world.files, world.random, world.clock);
-    const Result<bool> made = store.create({wanted->desired.cluster.name, ca.lifetime_days});
-    audit("create_ca", made, wanted->desired, arguments, world, screen);
+    const Result<bool> made = store.create({wanted.desired.cluster.name, ca.lifetime_days});
+    audit("create_ca", made, wanted.desired, arguments, world, screen);
     if (made == true) screen.talk(new_ca_reminder(ca));
     return tell_of_folder(made, ca, screen);
   }
-  Session session(wanted->desired, world, arguments, screen);
-  const survey::Trust trust = survey::read_trust(wanted->desired, session.seams(), session.limits());
-  return arguments.word == "show" ? show(trust, wanted->desired, screen)
-                                  : rotate(trust, *wanted, arguments, world, screen);
+  Session session(wanted.desired, world, arguments, screen);
+  const survey::Trust trust = survey::read_trust(wanted.desired, session.seams(), session.limits());
+  return arguments.word == "show" ? show(trust, wanted.desired, screen)
+                                  : rotate(trust, wanted, arguments, world, screen);
 }
 
 }  // namespace
@@ -182,7 +180,7 @@ CommandSpec ca_command() {
           .verbs = "show|rotate|init|set",
           .needs_nodes = true,
           .why_no_sandbox = kWorksOnCertificates,
-          .run = run_ca};
+          .run = with_wanted<run_ca>};
 }
 
 }  // namespace kiln::cli

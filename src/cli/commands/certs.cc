@@ -77,8 +77,7 @@ ExitCode reissue(const Certificates& chosen, const std::vector<std::string>& wor
   }
   if (nodes.empty())
     return screen.fail(ExitCode::usage,
-                       "the CA certificate cannot be reissued: replace it with `kiln ca rotate`",
-                       "nothing was changed");
+                       "the CA certificate cannot be reissued: replace it with `kiln ca rotate`", kUnchanged);
   wanted.desired.options.scope.renewals = true;
   wanted.desired.options.scope.only = {nodes.begin(), nodes.end()};
   const ExitCode code = converge(wanted, "certs reissue", arguments, world, screen);
@@ -90,9 +89,7 @@ ExitCode reissue(const Certificates& chosen, const std::vector<std::string>& wor
   return code == ExitCode::done ? shown : code;
 }
 
-ExitCode run_certs(const Arguments& arguments, World& world, Screen& screen) {
-  std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;
+ExitCode run_certs(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
   std::vector<std::string> words = arguments.words;
   const bool is_reissue = !words.empty() && words.front() == kReissue;
   if (is_reissue) words.erase(words.begin());
@@ -100,11 +97,11 @@ ExitCode run_certs(const Arguments& arguments, World& world, Screen& screen) {
   if (is_reissue && words.empty())
     return screen.fail(ExitCode::usage,
                        "name the certificates to reissue: a node, a certificate such as ovn-northd, or `all`",
-                       "nothing was changed");
-  const survey::Trust trust = read(*wanted, arguments, world, screen);
+                       kUnchanged);
+  const survey::Trust trust = read(wanted, arguments, world, screen);
   const Result<Certificates> chosen = choose(trust.certificates, words);
-  if (!chosen) return screen.fail(ExitCode::usage, chosen.error().text(), "nothing was changed");
-  return is_reissue ? reissue(*chosen, words, *wanted, arguments, world, screen)
+  if (!chosen) return screen.fail(ExitCode::usage, chosen.error().text(), kUnchanged);
+  return is_reissue ? reissue(*chosen, words, wanted, arguments, world, screen)
                     : show(*chosen, trust, arguments, screen);
 }
 
@@ -129,7 +126,7 @@ CommandSpec certs_command() {
           .words = "reissue|NODE|NAME",
           .needs_nodes = true,
           .why_no_sandbox = kWorksOnCertificates,
-          .run = run_certs};
+          .run = with_wanted<run_certs>};
 }
 
 }  // namespace kiln::cli

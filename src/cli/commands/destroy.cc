@@ -6,13 +6,11 @@
 namespace kiln::cli {
 namespace {
 
-ExitCode run_destroy(const Arguments& arguments, World& world, Screen& screen) {
-  std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;
-  wanted->desired.configuration() = config::taken_out(wanted->desired);
-  wanted->desired.options.destroys = true;
+ExitCode run_destroy(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
+  wanted.desired.configuration() = config::taken_out(wanted.desired);
+  wanted.desired.options.destroys = true;
   // From here the file wants nothing, and whatever kiln made is found by its marks.
-  return converge(*wanted, "destroy", arguments, world, screen);
+  return converge(wanted, "destroy", arguments, world, screen);
 }
 
 }  // namespace
@@ -38,7 +36,7 @@ CommandSpec destroy_command() {
                       kDiagnostics,
                       kJson,
                       kJsonInto},
-          .run = run_destroy};
+          .run = with_wanted<run_destroy>};
 }
 
 }  // namespace kiln::cli

@@ -74,12 +74,10 @@ void add_runs_of_others(const Desired& desired, const std::vector<engine::PastRu
       history.elsewhere.push_back(std::move(record));
 }
 
-ExitCode run_history(const Arguments& arguments, World& world, Screen& screen) {
-  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;  // whose journal, only a valid file says
+ExitCode run_history(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
   render::History history;
-  history.cluster = wanted->desired.cluster.name;
-  const Result<std::string> path = journal_of(wanted->desired, world);
+  history.cluster = wanted.desired.cluster.name;
+  const Result<std::string> path = journal_of(wanted.desired, world);
   if (!path) return screen.fail(ExitCode::failed, path.error().text());
   history.journal = *path;
   history.detailed = arguments.verbose || !arguments.run.empty();
@@ -97,8 +95,8 @@ ExitCode run_history(const Arguments& arguments, World& world, Screen& screen) {
   // The local runs are printed before any host is contacted.
   if (!arguments.json) screen.result(render::history_text(history, screen.out_style()));
   if (arguments.run.empty() && !arguments.local) {
-    Session session(wanted->desired, world, arguments, screen);
-    add_runs_of_others(wanted->desired, past->runs, session, arguments, history);
+    Session session(wanted.desired, world, arguments, screen);
+    add_runs_of_others(wanted.desired, past->runs, session, arguments, history);
   }
   screen.result([&] { return render::history_elsewhere_text(history, screen.out_style()); },
                 [&] { return render::json_text(render::history_json(history)); });
@@ -126,7 +124,7 @@ CommandSpec history_command() {
                       kJson,
                       kJsonInto},
           .takes_run = true,
-          .run = run_history};
+          .run = with_wanted<run_history>};
 }
 
 }  // namespace kiln::cli

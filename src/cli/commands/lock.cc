@@ -84,23 +84,21 @@ ExitCode break_lease(const Desired& desired, const Arguments& arguments, Session
   return left.empty() ? ExitCode::done : ExitCode::partly;
 }
 
-ExitCode run_lock(const Arguments& arguments, World& world, Screen& screen) {
-  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;
-  Session session(wanted->desired, world, arguments, screen);
+ExitCode run_lock(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
+  Session session(wanted.desired, world, arguments, screen);
   // A run that takes a node out of the deployment has a claim there, too.
-  const RunInput desired = engine::find_former_nodes(wanted->desired, session.seams(), session.limits());
+  const RunInput desired = engine::find_former_nodes(wanted.desired, session.seams(), session.limits());
   if (arguments.word == "status") return show(desired, session, screen);
   if (arguments.reason.empty())
     return screen.fail(ExitCode::usage, "--reason is missing: the reason is shown to the holder of the lock",
-                       "nothing was changed");
+                       kUnchanged);
   // Another deployment's turn is nobody's to end.
   const Result<engine::Planned> planned = engine::plan(desired, session.seams(), session.limits());
   if (planned)
     for (const Diag& diag : planned->diags.all())
       if (diag.slug == "host-of-another-deployment" || diag.slug == "two-deployments")
-        return screen.fail(ExitCode::gate_closed, diag.message, "nothing was changed");
-  Terminal terminal(*wanted, arguments, world, screen);
+        return screen.fail(ExitCode::gate_closed, diag.message, kUnchanged);
+  Terminal terminal(wanted, arguments, world, screen);
   return break_lease(desired, arguments, session, screen, terminal);
 }
 
@@ -122,7 +120,7 @@ CommandSpec lock_command() {
                       kSandbox,
                       kDiagnostics},
           .verbs = "status|break",
-          .run = run_lock};
+          .run = with_wanted<run_lock>};
 }
 
 }  // namespace kiln::cli

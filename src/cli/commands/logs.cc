@@ -133,12 +133,10 @@ void keep_newest(survey::LogLines& come, std::size_t most) {
     come.lines.erase(come.lines.begin(), come.lines.end() - static_cast<std::ptrdiff_t>(most));
 }
 
-ExitCode run_logs(const Arguments& arguments, World& world, Screen& screen) {
-  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;
-  const RunInput& desired = wanted->desired;
+ExitCode run_logs(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
+  const RunInput& desired = wanted.desired;
   for (const std::string& word : arguments.words)
-    if (wanted->whole && wanted->whole->nodes.contains(word))
+    if (wanted.whole && wanted.whole->nodes.contains(word))
       return screen.fail(ExitCode::usage, no_node_in_sandbox(word));
   const Result<Chosen> chosen = choose(arguments.words, desired);
   if (!chosen) return screen.fail(ExitCode::usage, chosen.error().text());
@@ -195,7 +193,7 @@ CommandSpec logs_command() {
                   {"--json", "", "print one JSON object per log line", &Arguments::json}},
       .words = "NODE|DAEMON",
       .needs_nodes = true,
-      .run = run_logs};
+      .run = with_wanted<run_logs>};
 }
 
 }  // namespace kiln::cli

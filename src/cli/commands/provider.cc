@@ -10,10 +10,9 @@
 #include "base/text.h"
 #include "base/url.h"
 #include "base/visible_text.h"
-#include "cli/approval.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
-#include "cli/session.h"
+#include "cli/terminal.h"
 #include "cli/toml_text.h"
 #include "config/checks/check_provider.h"
 #include "engine/credentials/secret_source.h"
@@ -223,13 +222,13 @@ std::string differences_text(const std::vector<serve::Difference>& differences) 
   return text;
 }
 
-ExitCode sync_provider(const RunInput& desired, const Arguments& arguments, World& world, Screen& screen) {
+ExitCode sync_provider(const Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
+  const RunInput& desired = wanted.desired;
   Session session(desired, world, arguments, screen);
   auto read = engine::read_provider_differences(desired, session.seams(), session.limits());
   screen.progress().clear_for_result();
   if (!read)
-    return screen.fail(ExitCode::failed, "cannot compare the rows: " + read.error().text(),
-                       "nothing was changed");
+    return screen.fail(ExitCode::failed, "cannot compare the rows: " + read.error().text(), kUnchanged);
   if (!*read || (*read)->differences.empty()) {
     screen.result(*read ? "No changes. The rows of the network provider match its objects.\n"
                         : "No changes. The database has no objects of the network provider.\n");
@@ -251,10 +250,9 @@ ExitCode sync_provider(const RunInput& desired, const Arguments& arguments, Worl
     if (found.replaces_settings)
       screen.result(
           "The servers use another configuration. They will follow this one until they restart or reload.\n");
-    if (const ExitCode code =
-            check_approval("Correct the rows of " + objects + "? [y/N] ", arguments, screen);
-        code != ExitCode::done)
-      return code;
+    Terminal terminal(wanted, arguments, world, screen);
+    if (!arguments.auto_approve && !terminal.agrees_to("Correct the rows of " + objects + "? [y/N] "))
+      return ExitCode::gate_closed;
     const Result<> written = engine::correct_provider_rows(desired, std::move(found), !arguments.auto_approve,
                                                            session.seams(), session.limits());
     screen.progress().clear_for_result();
@@ -284,7 +282,7 @@ ExitCode run_provider_command(const Arguments& arguments, World& world, Screen& 
   if (registers && wrong != nullptr) return screen.fail(ExitCode::usage, wrong, "see `kiln provider --help`");
   std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
-  if (arguments.word == "sync") return sync_provider(wanted->desired, arguments, world, screen);
+  if (arguments.word == "sync") return sync_provider(*wanted, arguments, world, screen);
   if (wanted->whole) wanted->desired.provider = as_served_in_sandbox(wanted->whole->provider);
   const Result<ProviderAccess> access = provider_access(wanted->desired, arguments, world, screen);
   const Result<std::string> text = !access     ? std::unexpected(access.error())

@@ -1,4 +1,3 @@
-#include <optional>
 #include <utility>
 
 #include "base/text.h"
@@ -10,14 +9,12 @@
 namespace kiln::cli {
 namespace {
 
-ExitCode run_reboot(const Arguments& arguments, World& world, Screen& screen) {
-  std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;
+ExitCode run_reboot(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
   // The options say who is rebooted; whether all is well is a question to every node.
-  const Scope scope = std::exchange(wanted->desired.options.scope, {});
-  const RunInput& desired = wanted->desired;
+  const Scope scope = std::exchange(wanted.desired.options.scope, {});
+  const RunInput& desired = wanted.desired;
   Session session(desired, world, arguments, screen);
-  Terminal terminal(*wanted, arguments, world, screen);
+  Terminal terminal(wanted, arguments, world, screen);
   const auto result =
       engine::reboot_nodes(scope, desired, session, policy_of(arguments, desired, "reboot"), terminal);
   if (!result) return terminal.end(result.error());
@@ -46,7 +43,7 @@ CommandSpec reboot_command() {
           .options = {kOnlyNode, kExclude, kAutoApprove, kLockTimeout, kDiagnostics, kJson, kJsonInto},
           .needs_nodes = true,
           .why_no_sandbox = kWorksOnHosts,
-          .run = run_reboot};
+          .run = with_wanted<run_reboot>};
 }
 
 }  // namespace kiln::cli

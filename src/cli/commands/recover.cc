@@ -1,4 +1,3 @@
-#include <optional>
 #include <string>
 
 #include "cli/commands/commands.h"
@@ -27,13 +26,11 @@ ExitCode rebuild_database(const Wanted& wanted, const Arguments& arguments, Worl
   return all_done(report->steps) ? ExitCode::done : terminal.end(*report);
 }
 
-ExitCode run_recover(const Arguments& arguments, World& world, Screen& screen) {
-  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;
-  if (const ExitCode code = rebuild_database(*wanted, arguments, world, screen); code != ExitCode::done)
+ExitCode run_recover(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
+  if (const ExitCode code = rebuild_database(wanted, arguments, world, screen); code != ExitCode::done)
     return code;
   screen.talk("the new cluster is running; continuing with an apply\n\n");
-  const ExitCode code = converge(*wanted, "apply", arguments, world, screen);
+  const ExitCode code = converge(wanted, "apply", arguments, world, screen);
   // The recovery itself was done: what is left is an apply's.
   const bool nothing_else =
       code == ExitCode::gate_closed || code == ExitCode::lease_held || code == ExitCode::stale;
@@ -72,7 +69,7 @@ CommandSpec recover_command() {
       .needs_database = true,
       .needs_nodes = true,
       .why_no_sandbox = "the databases of a sandbox are not clustered",
-      .run = run_recover};
+      .run = with_wanted<run_recover>};
 }
 
 }  // namespace kiln::cli

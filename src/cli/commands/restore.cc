@@ -23,8 +23,7 @@ Result<> show_drill(const Arguments& arguments, const World& world, Screen& scre
 ExitCode run_restore(const Arguments& arguments, World& world, Screen& screen) {
   if (arguments.drill) {
     const Result<> shown = show_drill(arguments, world, screen);
-    return shown ? ExitCode::done
-                 : screen.fail(ExitCode::failed, shown.error().text(), "nothing was changed");
+    return shown ? ExitCode::done : screen.fail(ExitCode::failed, shown.error().text(), kUnchanged);
   }
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;

@@ -8,12 +8,10 @@
 namespace kiln::cli {
 namespace {
 
-ExitCode run_sudoers(const Arguments& arguments, World& world, Screen& screen) {
-  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;
+ExitCode run_sudoers(Wanted& wanted, const Arguments& /*arguments*/, World& /*world*/, Screen& screen) {
   std::set<std::string> users;
-  for (const auto& [name, node] : wanted->desired.nodes)
-    if (node.ssh.become == "sudo" && wanted->desired.options.scope.has(name)) users.insert(node.ssh.user);
+  for (const auto& [name, node] : wanted.desired.nodes)
+    if (node.ssh.become == "sudo" && wanted.desired.options.scope.has(name)) users.insert(node.ssh.user);
   if (users.empty()) return screen.fail(ExitCode::failed, "no node has `become = \"sudo\"`");
   std::string text = "# /etc/sudoers.d/kiln, mode 0440. This rule grants full root access.\n";
   for (const std::string& user : users) text += '"' + user + "\" ALL=(root) NOPASSWD: /bin/sh -s\n";
@@ -35,7 +33,7 @@ CommandSpec sudoers_command() {
           .options = {kOnlyNode},
           .needs_nodes = true,
           .why_no_sandbox = kWorksOnHosts,
-          .run = run_sudoers};
+          .run = with_wanted<run_sudoers>};
 }
 
 }  // namespace kiln::cli

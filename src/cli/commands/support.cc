@@ -1,4 +1,3 @@
-
 #include "survey/support.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
@@ -53,19 +52,17 @@ Result<> pack_support(const TextMap& texts, const std::string& to, const Desired
   return files.write(to, archive, 0600);
 }
 
-ExitCode run_support(const Arguments& arguments, World& world, Screen& screen) {
-  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;
+ExitCode run_support(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
   std::string time = format_utc(world.clock.now());
   std::erase(time, ':');  // tar(1) would take what is before it for a host
   const std::string to = arguments.out.empty()
-                             ? "kiln-support-" + wanted->desired.cluster.name + '-' + time + ".tar.gz"
+                             ? "kiln-support-" + wanted.desired.cluster.name + '-' + time + ".tar.gz"
                              : arguments.out;
-  Session session(wanted->desired, world, arguments, screen);
+  Session session(wanted.desired, world, arguments, screen);
   Result<> done = world.may_write(to);
   // Only the whole configuration names the secrets to remove.
-  const Desired& whole = wanted->whole ? *wanted->whole : static_cast<const Desired&>(wanted->desired);
-  if (done) done = pack_support(support_texts(*wanted, session, world), to, whole, world.files);
+  const Desired& whole = wanted.whole ? *wanted.whole : static_cast<const Desired&>(wanted.desired);
+  if (done) done = pack_support(support_texts(wanted, session, world), to, whole, world.files);
   if (!done) return screen.fail(ExitCode::failed, done.error().text(), "no archive was written");
   screen.result("wrote " + to + "\nIt contains names, addresses and logs: review it before you send it.\n");
   return ExitCode::done;
@@ -89,7 +86,7 @@ CommandSpec support_command() {
                        take_nodes<&Arguments::nodes>, true},
                       kSandbox},
           .needs_nodes = true,
-          .run = run_support};
+          .run = with_wanted<run_support>};
 }
 
 }  // namespace kiln::cli

@@ -133,22 +133,20 @@ Result<checks::TestRun> run_on_testbeds(const Desired& desired, const std::vecto
   return run;
 }
 
-ExitCode run_test(const Arguments& arguments, World& world, Screen& screen) {
-  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;
+ExitCode run_test(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
   const auto stop = [&](const std::string& text, ExitCode code) {
-    screen.findings({}, wanted->sources);
+    screen.findings({}, wanted.sources);
     screen.error(text, "");
     return code;
   };
   if (const Result<> writable = arguments.junit.empty() ? Result<>() : world.may_write(arguments.junit);
       !writable)
     return stop(writable.error().text(), ExitCode::failed);
-  const Result<std::vector<CheckSpec>> selected = selected_checks(wanted->desired, arguments.checks);
+  const Result<std::vector<CheckSpec>> selected = selected_checks(wanted.desired, arguments.checks);
   if (!selected) return stop("--check: " + selected.error().text(), ExitCode::usage);
   std::optional<Desired> earlier;
   if (!arguments.since.empty()) {
-    Result<std::optional<Desired>> found = configuration_at(wanted->desired, arguments, world);
+    Result<std::optional<Desired>> found = configuration_at(wanted.desired, arguments, world);
     if (!found) return stop("--since: " + found.error().text(), ExitCode::invalid);
     earlier = std::move(*found);
     if (!earlier)
@@ -156,10 +154,10 @@ ExitCode run_test(const Arguments& arguments, World& world, Screen& screen) {
                   arguments.since + '\n');
   }
   const Result<checks::TestRun> run =
-      run_on_testbeds(wanted->desired, *selected, earlier, arguments, world, screen);
+      run_on_testbeds(wanted.desired, *selected, earlier, arguments, world, screen);
   if (!run) return stop(run.error().text(), ExitCode::failed);
 
-  if (screen.findings_for_programs()) screen.findings(render::test_findings(*run), wanted->sources);
+  if (screen.findings_for_programs()) screen.findings(render::test_findings(*run), wanted.sources);
   const auto text = [&] {
     if (arguments.format == "html") return render::test_html(*run, format_utc(world.clock.now()));
     if (arguments.format == "markdown") return render::test_markdown(*run, arguments.most_bytes);
@@ -209,7 +207,7 @@ CommandSpec test_command() {
                   kJsonInto},
       .why_no_sandbox =
           "it always starts a temporary sandbox; `kiln verify --sandbox` runs the checks on the running one",
-      .run = run_test};
+      .run = with_wanted<run_test>};
 }
 
 }  // namespace kiln::cli

@@ -23,16 +23,14 @@ Result<std::string> scan(const NodeSpec& node, const Desired& desired, FileIo& f
                                   directory.path(), files);
 }
 
-ExitCode run_trust(const Arguments& arguments, World& world, Screen& screen) {
-  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;
-  std::vector<const NodeSpec*> nodes = wanted->desired.nodes_in_file_order();
-  std::erase_if(nodes, [&](const NodeSpec* node) { return !wanted->desired.options.scope.has(node->name); });
+ExitCode run_trust(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
+  std::vector<const NodeSpec*> nodes = wanted.desired.nodes_in_file_order();
+  std::erase_if(nodes, [&](const NodeSpec* node) { return !wanted.desired.options.scope.has(node->name); });
   std::vector<Result<std::string>> keys(nodes.size());
   transport::LoginThrottle throttle;
   engine::ThreadRunner runner;
   engine::for_each(runner, nodes.size(), arguments.parallelism, [&](std::size_t at) {
-    keys[at] = scan(*nodes[at], wanted->desired, world.files, throttle);
+    keys[at] = scan(*nodes[at], wanted.desired, world.files, throttle);
   });
   ExitCode code = ExitCode::done;
   for (std::size_t at = 0; at < nodes.size(); ++at) {
@@ -62,7 +60,7 @@ CommandSpec trust_command() {
           .verbs = "scan",
           .needs_nodes = true,
           .why_no_sandbox = kWorksOnHosts,
-          .run = run_trust};
+          .run = with_wanted<run_trust>};
 }
 
 }  // namespace kiln::cli

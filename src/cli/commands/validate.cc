@@ -9,11 +9,9 @@
 namespace kiln::cli {
 namespace {
 
-ExitCode run_validate(const Arguments& arguments, World& world, Screen& screen) {
-  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;
+ExitCode run_validate(Wanted& wanted, const Arguments& arguments, World& /*world*/, Screen& screen) {
   if (screen.findings_for_programs()) return ExitCode::done;  // that there are none is the result
-  const RunInput& desired = wanted->desired;
+  const RunInput& desired = wanted.desired;
   screen.result(fmt::format("{}: valid: cluster {}, {}, {} with {}, {}, {}\n", arguments.file,
                             desired.cluster.name, count_of(desired.nodes.size(), "node", "nodes"),
                             count_of(desired.rows_of(catalog::logical_switch()).size(), "switch", "switches"),
@@ -37,7 +35,7 @@ CommandSpec validate_command() {
           .takes_file = true,
           .options = {kRevision, kRequireClean, kAllowedSigners, kDiagnostics},
           .why_no_sandbox = kReadsNoDeployment,
-          .run = run_validate};
+          .run = with_wanted<run_validate>};
 }
 
 }  // namespace kiln::cli

@@ -25,13 +25,11 @@ Result<std::vector<StepReport>> verify_sandbox(const Desired& simulated, const D
   return session.simulate(simulated, positions, rows);
 }
 
-ExitCode run_verify(const Arguments& arguments, World& world, Screen& screen) {
-  const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
-  if (!wanted) return ExitCode::invalid;
-  const RunInput& desired = wanted->desired;
+ExitCode run_verify(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
+  const RunInput& desired = wanted.desired;
   Session session(desired, world, arguments, screen);
   const std::optional<Desired> simulated =
-      wanted->whole ? std::optional(with_simulated_workloads(desired, *wanted->whole)) : std::nullopt;
+      wanted.whole ? std::optional(with_simulated_workloads(desired, *wanted.whole)) : std::nullopt;
   Result<std::vector<StepReport>> results = simulated
                                                 ? verify_sandbox(*simulated, desired, session)
                                                 : engine::verify(desired, session.seams(), session.limits());
@@ -66,7 +64,7 @@ CommandSpec verify_command() {
           .example = "kiln verify",
           .takes_file = true,
           .options = {kSandbox, kJson, kJsonInto},
-          .run = run_verify};
+          .run = with_wanted<run_verify>};
 }
 
 }  // namespace kiln::cli

@@ -53,13 +53,11 @@ engine::Watcher watcher_of(Wanted& shown, const Arguments& arguments, World& wor
       .write_metrics = write_metrics};
 }
 
-ExitCode run_watch(const Arguments& arguments, World& world, Screen& screen) {
-  std::optional<Wanted> checkout = load_wanted(arguments, world, screen);
-  if (!checkout) return ExitCode::invalid;
+ExitCode run_watch(Wanted& checkout, const Arguments& arguments, World& world, Screen& screen) {
   screen.hold({});  // only the warnings about the watched commit are checked against the live rows
-  Terminal terminal(*checkout, arguments, world, screen);
+  Terminal terminal(checkout, arguments, world, screen);
   const engine::Watched watched =
-      engine::watch_once(checkout->desired, watcher_of(*checkout, arguments, world, screen), terminal);
+      engine::watch_once(checkout.desired, watcher_of(checkout, arguments, world, screen), terminal);
   screen.result([&] { return render::watched_text(watched, screen.out_style()); },
                 [&] { return render::watched_json(watched, world.clock.now()); });
   return watched.result() == "ok"       ? ExitCode::done
@@ -83,7 +81,7 @@ CommandSpec watch_command() {
           .takes_file = true,
           .options = {kAllowedSigners, kOnFailedCheck, kJson, kJsonInto},
           .why_no_sandbox = "it follows the last applied commit, and a sandbox records none",
-          .run = run_watch};
+          .run = with_wanted<run_watch>};
 }
 
 }  // namespace kiln::cli
