@@ -242,32 +242,12 @@ bool needs_signature(const Desired& desired, const Arguments& arguments) {
   return changes_hosts(arguments);
 }
 
-/// The signers that a version of the configuration names, if any.
-Result<GitSpec> signers_in(const config::Loaded& loaded) {
-  if (loaded.desired) return loaded.desired->git;
-  for (const auto& [path, text] : loaded.sources)
-    if (text.contains("allowed-signers") || text.contains("gpg-keyring"))
-      return fail(ErrorCode::denied,
-                  "the checked-out configuration lists allowed signers but is invalid: run `kiln validate`");
-  return GitSpec{};
-}
-
-/// The signers in the work tree, or else in HEAD: the file with [git] may be missing from the work tree.
-Result<GitSpec> signers_of_checkout(const std::string& file, const FileIo& files) {
-  KILN_TRY_ASSIGN(GitSpec signers, signers_in(config::load_despite_networks(file, files, files)));
-  if (signers.wants_signature()) return signers;
-  const Result<config::FilesOfCommit> head = config::files_of_commit(file, "HEAD");
-  if (head) return signers_in(config::load_despite_networks(file, files, *head->files));
-  if (head.error().code() != ErrorCode::not_found) return std::unexpected(head.error());
-  return signers;
-}
-
 /// A commit that is named cannot say for itself that it needs none: the checkout has a say.
 Result<> check_signers(const Desired& desired, const Arguments& arguments, const World& world) {
   if (!needs_signature(desired, arguments)) return {};
   KILN_TRY(engine::check_signature(desired, {arguments.allowed_signers, {}, {}}));
   if (arguments.revision.empty()) return engine::check_signature(desired, desired.git);
-  KILN_TRY_ASSIGN(const GitSpec trusted, signers_of_checkout(arguments.file, world.files));
+  KILN_TRY_ASSIGN(const GitSpec trusted, engine::signers_of_checkout(arguments.file, world.files));
   return engine::check_signature(desired, trusted.wants_signature() ? trusted : desired.git);
 }
 

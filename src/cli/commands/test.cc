@@ -1,8 +1,6 @@
 #include <fnmatch.h>
 
 #include <algorithm>
-#include <future>
-#include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
@@ -10,12 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "checks/compare/reachability.h"
-#include "checks/probes/check_plan.h"
 #include "checks/probes/expand.h"
-#include "checks/run.h"
-#include "checks/test_run.h"
-#include "checks/testbed/testbed.h"
+#include "checks/test_runner.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/session.h"
@@ -91,44 +85,10 @@ Result<checks::TestRun> run_on_testbeds(const Desired& desired, const std::vecto
   checks::Explain explain = checks::Explain::failures;
   if (arguments.json || !arguments.json_into.empty()) explain = checks::Explain::all_if_few;
   if (arguments.verbose) explain = checks::Explain::all;
-  checks::TestRun run{desired.cluster.name, options.ovn.version, options.down};
-  std::unique_ptr<checks::Testbed> before;
-  if (earlier) {
-    run.since = arguments.since;
-    KILN_TRY_ASSIGN(before, checks::Testbed::prepare({*earlier}, options.without_progress()));
-  }
-  using Plan = std::unique_ptr<checks::CheckPlan>;
-  std::future<Result<Plan>> planning = std::async(std::launch::async, [&]() -> Result<Plan> {
-    if (!before || selected.empty()) return nullptr;
-    return checks::CheckPlan::make(selected, *before, &testbed->network());
-  });
-  KILN_TRY_ASSIGN(Plan plan, checks::CheckPlan::make(selected, *testbed));
-  if (before) options.progress("choosing the probes for the old network");
-  KILN_TRY_ASSIGN(Plan earlier_plan, planning.get());
-  const auto run_checks = [&]() -> Result<> {
-    KILN_TRY_ASSIGN(run.checks, checks::run_checks(selected, *testbed, explain, std::move(plan)));
-    run.failover = testbed->failover();
-    KILN_TRY_ASSIGN(run.rejected, testbed->rejected_rows());
-    return {};
-  };
-  std::vector<checks::CheckResult> earlier_results;
-  const auto run_earlier_checks = [&]() -> Result<> {
-    if (!earlier_plan) return {};
-    KILN_TRY_ASSIGN(earlier_results, checks::run_checks(selected, *before, checks::Explain::nothing,
-                                                        std::move(earlier_plan), &testbed->network()));
-    return {};
-  };
-  if (const bool with_matrix = arguments.format == "html"; before || with_matrix) {
-    KILN_TRY_ASSIGN(auto comparison, checks::Comparison::prepare(before.get(), *testbed, with_matrix));
-    KILN_TRY_ASSIGN(run.reachability, comparison.run(run_earlier_checks, run_checks));
-  } else {
-    KILN_TRY(run_checks());
-  }
-  if (before && run.reachability && !run.checks.empty()) {
-    before->set_progress(options.progress);
-    KILN_TRY_ASSIGN(run.reachability->changed_checks,
-                    checks::changed_results(selected, *before, std::move(earlier_results), run.checks));
-  }
+  KILN_TRY_ASSIGN(checks::TestRun run,
+                  checks::run_test(selected, *testbed, options, earlier ? &*earlier : nullptr, explain,
+                                   arguments.format == "html"));
+  if (earlier) run.since = arguments.since;
   run.took = world.clock.monotonic() - start;
   return run;
 }

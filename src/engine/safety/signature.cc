@@ -1,6 +1,8 @@
 #include "engine/safety/signature.h"
 
+#include "config/git/git_files.h"
 #include "config/git/git_revision.h"
+#include "config/load.h"
 #include "engine/tools.h"
 
 namespace kiln::engine {
@@ -31,7 +33,26 @@ Result<> verify_signature(const config::Commit& commit, const GitSpec& signers, 
   return {};
 }
 
+/// The signers that a version of the configuration names, if any.
+Result<GitSpec> signers_in(const config::Loaded& loaded) {
+  if (loaded.desired) return loaded.desired->git;
+  for (const auto& [path, text] : loaded.sources)
+    if (text.contains("allowed-signers") || text.contains("gpg-keyring"))
+      return fail(ErrorCode::denied,
+                  "the checked-out configuration lists allowed signers but is invalid: run `kiln validate`");
+  return GitSpec{};
+}
+
 }  // namespace
+
+Result<GitSpec> signers_of_checkout(const std::string& file, const FileIo& files) {
+  KILN_TRY_ASSIGN(GitSpec signers, signers_in(config::load_despite_networks(file, files, files)));
+  if (signers.wants_signature()) return signers;
+  const Result<config::FilesOfCommit> head = config::files_of_commit(file, "HEAD");
+  if (head) return signers_in(config::load_despite_networks(file, files, *head->files));
+  if (head.error().code() != ErrorCode::not_found) return std::unexpected(head.error());
+  return signers;
+}
 
 Result<> check_signature(const Desired& desired, const GitSpec& signers) {
   if (!signers.wants_signature()) return {};
