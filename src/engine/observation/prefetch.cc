@@ -112,7 +112,7 @@ struct Prefetcher {
     if (!desired || !may_prefetch(*desired, means.files)) return;
     if (means.in_pipeline && desired->git.places.self.known()) return;  // needs a clean commit
     const RunInput& input = reduced.emplace(std::move(*desired));
-    const auto observe = [this, &input](transport::Transport& hosts) {
+    const auto inspect = [this, &input](transport::Transport& hosts) {
       IgnoredEvents events;
       Seams seams{.transport = hosts, .clock = means.clock, .random = means.random, .events = events};
       std::vector<Probe> probes = plan_probes(input);
@@ -123,7 +123,7 @@ struct Prefetcher {
       });
       observe(input, probes, seams, means.limits);
     };
-    transport = transport::with_prefetch(means.make_transport(input, signer, means.files), observe);
+    transport = transport::with_prefetch(means.make_transport(input, signer, means.files), inspect);
   }
 };
 
