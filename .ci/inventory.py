@@ -22,7 +22,7 @@ from typing import NamedTuple
 from changes import project_files
 
 MAIN_RELEASE, OTHER_RELEASES = "25.03", ("23.03", "26.03")
-THREADED_DIRECTORIES = ("src/engine/", "src/ovsdb/", "src/survey/", "src/transport/", "tests/fault/")
+THREADED_DIRECTORIES = ("src/doctor/", "src/engine/", "src/ovsdb/", "src/survey/", "src/transport/", "tests/fault/")
 
 
 class Tier(Enum):

@@ -19,7 +19,7 @@
 #include "checks/probes/classes.h"
 #include "checks/probes/expand.h"
 #include "checks/testbed/adapt.h"
-#include "model/trouble.h"
+#include "model/finding.h"
 
 namespace kiln::checks {
 namespace {

@@ -191,7 +191,7 @@ ExitCode Terminal::end(const engine::Converged& run) {
     return exit_code_of(run.ending);
   }
   const bool is_below_plan = run.plan.steps.empty() && !arguments_.json;
-  end(*run.report, is_below_plan ? run.plan.troubles : std::vector<Trouble>{});
+  end(*run.report, is_below_plan ? run.plan.troubles : std::vector<Finding>{});
   if (run.plan.left_out > 0)
     screen_.talk(fmt::format("PARTIAL ({}): {} left out\n", run.plan.part,
                              count_of(run.plan.left_out, "change was", "changes were")));
@@ -222,7 +222,7 @@ ExitCode Terminal::end(const engine::Refusal& refusal) {
   return exit_code_of(refusal.ending);
 }
 
-ExitCode Terminal::end(const Report& report, const std::vector<Trouble>& told) {
+ExitCode Terminal::end(const Report& report, const std::vector<Finding>& told) {
   const CaSpec& ca = wanted_.desired.ca;
   if (std::exchange(creates_ca_, false) && world_.files.is_there(ca.dir + "/ca.pem"))
     screen_.talk(new_ca_reminder(ca));

@@ -39,7 +39,7 @@ class Terminal : public engine::Observer {
   ExitCode end(const engine::Converged& run);
   ExitCode end(const engine::Refusal& refusal);
   /// `told`: troubles that stand right above it.
-  ExitCode end(const Report& report, const std::vector<Trouble>& told = {});
+  ExitCode end(const Report& report, const std::vector<Finding>& told = {});
   /// Why the plan is not carried out any more. `is_result`: there will be no other.
   void show_stale(const std::string& plan_id, const std::vector<planner::Stale>& stale, bool is_result);
 

@@ -1,6 +1,5 @@
 kiln_layer(engine RANK 8
-  SOURCES
-    carry_out.cc converge.cc plan.cc session.cc tools.cc watch.cc
+  SOURCES carry_out.cc converge.cc plan.cc session.cc tools.cc watch.cc
     backup/backup.cc backup/drill.cc backup/last_backup.cc backup/restore.cc
     checking/broken_checks.cc checking/change_guard.cc checking/check_record.cc checking/live_rows.cc
     checking/rollback.cc
@@ -10,12 +9,15 @@ kiln_layer(engine RANK 8
     execution/quorum.cc execution/runner.cc execution/schedule.cc execution/verdict.cc
     history/audit.cc history/history_source.cc history/journal.cc history/journal_path.cc
     history/journal_read.cc history/record.cc history/remembered.cc
-    observation/addresses.cc observation/cluster.cc observation/defaults.cc observation/former_nodes.cc observation/global_keys.cc
-    observation/global_keys_quickly.cc observation/look.cc observation/observe.cc observation/pending.cc
-    observation/settle.cc
+    maintenance/reboot.cc maintenance/recover.cc maintenance/restore.cc
+    observation/addresses.cc observation/cluster.cc observation/defaults.cc observation/former_nodes.cc
+    observation/global_keys.cc observation/global_keys_quickly.cc observation/look.cc observation/observe.cc
+    observation/pending.cc observation/prefetch.cc observation/settle.cc
     proof/checks.cc proof/propagate.cc proof/prove.cc
-    safety/address_guard.cc safety/lease.cc safety/lease_self.cc safety/recheck.cc safety/safeguards.cc safety/signature.cc
-    safety/turn.cc safety/unattended.cc
+    provider/rows.cc
+    safety/address_guard.cc safety/lease.cc safety/lease_self.cc safety/recheck.cc safety/safeguards.cc
+    safety/signature.cc safety/turn.cc safety/unattended.cc
+    watch/commit.cc watch/pass.cc
   DEPENDS base ovsdb pki model catalog rows network resources health transport config serve planner
   LINK nlohmann_json::nlohmann_json
   TESTS

@@ -33,7 +33,7 @@ std::string_view Watched::result() const {
 std::string Watched::state_digest() const {
   std::string state = commit + '\n' + join(notes, "\n");
   for (const std::string& error : errors) state += '\n' + error.substr(0, error.find(':'));
-  for (const Trouble& trouble : troubles) state += "\n!" + trouble.resource.text();
+  for (const Finding& trouble : troubles) state += "\n!" + trouble.resource.text();
   if (left)
     for (const Judged& one : *left)
       state += '\n' + one.change.id.text() + std::string(to_string(one.of)) + (one.is_contested ? "!" : "");

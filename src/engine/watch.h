@@ -18,7 +18,7 @@ struct Watched {
   std::string in_charge;                    ///< another watcher, or ""
   std::vector<std::string> applied;         ///< "update chassis/n2"
   std::optional<std::vector<Judged>> left;  ///< nothing: there is no plan
-  std::vector<Trouble> troubles;
+  std::vector<Finding> troubles;
   std::vector<std::string> notes;   ///< what else people are to know: a commit that waits, a pause
   std::vector<std::string> errors;  ///< "what failed: why"
 

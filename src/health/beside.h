@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "model/trouble.h"
+#include "model/finding.h"
 #include "resources/context.h"
 
 namespace kiln::health {

@@ -47,15 +47,15 @@ class BesideTest : public testing::Test {
       text += (one.on_ours ? "on kiln's: " : "") + one.kind + ' ' + one.text + '\n';
     return text;
   }
-  std::vector<Trouble> obstacles() {
-    std::vector<Trouble> troubles;
+  std::vector<Finding> obstacles() {
+    std::vector<Finding> troubles;
     std::vector<std::string> unchecked;
     add_rule_troubles(context(), troubles, unchecked);
     return troubles;
   }
   std::string told() {
     std::string text;
-    for (const Trouble& trouble : obstacles()) text += to_text(trouble) + '\n';
+    for (const Finding& trouble : obstacles()) text += to_text(trouble) + '\n';
     return text;
   }
 
@@ -136,9 +136,9 @@ TEST_F(BesideTest, an_acl_of_a_port_group_counts_where_a_port_of_kilns_is_in_it)
   EXPECT_EQ(told(),
             "logical-switch/ls1 on cluster: an unmanaged ACL on port group web drops traffic, and no allow "
             "rule comes before it: reject, priority 1, to-lport, ip4\n");
-  EXPECT_EQ(obstacles().at(0).mend, "run `ovn-nbctl remove Port_Group " + row(7).text() + " acls " +
-                                        row(6).text() + "`; to keep it instead, run `ovn-nbctl set ACL " +
-                                        row(6).text() + " external_ids:kiln-meant=true`");
+  EXPECT_EQ(obstacles().at(0).fix, "run `ovn-nbctl remove Port_Group " + row(7).text() + " acls " +
+                                       row(6).text() + "`; to keep it instead, run `ovn-nbctl set ACL " +
+                                       row(6).text() + " external_ids:kiln-meant=true`");
 }
 
 TEST_F(BesideTest, an_acl_that_is_said_to_be_meant_is_no_trouble) {

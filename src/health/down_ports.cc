@@ -8,9 +8,9 @@
 #include "health/network_parts.h"
 #include "health/works.h"
 #include "model/fact.h"
+#include "model/finding.h"
 #include "model/id.h"
 #include "model/spec.h"
-#include "model/trouble.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
 #include "resources/ids.h"
@@ -31,7 +31,7 @@ std::map<std::string, std::vector<HostName>> nodes_by_iface_id(const resources::
   return nodes;
 }
 
-bool explains_down_port(const Trouble& trouble, const WorkloadSpec& workload) {
+bool explains_down_port(const Finding& trouble, const WorkloadSpec& workload) {
   const std::string& kind = trouble.resource.kind;
   return kind == kNorthdKind || trouble.resource == resources::workload_id(workload.name) ||
          trouble.resource == resources::chassis_id(workload.node) ||
@@ -52,7 +52,7 @@ const network::Row* expected_port(const resources::Context& context, const Workl
 
 }  // namespace
 
-void add_down_port_troubles(const resources::Context& context, std::vector<Trouble>& troubles) {
+void add_down_port_troubles(const resources::Context& context, std::vector<Finding>& troubles) {
   std::vector<std::pair<const WorkloadSpec*, std::string>> down;
   for (const auto& [name, workload] : context.desired.workloads)
     if (const network::Row* port = expected_port(context, workload);
@@ -66,7 +66,7 @@ void add_down_port_troubles(const resources::Context& context, std::vector<Troub
     // from each other in turn, which the check `iface-ids` reports.
     if (plugged[port] != std::vector{workload->node} ||
         std::ranges::find(at_work, workload->node, &NodeSpec::name) == at_work.end() ||
-        std::ranges::any_of(troubles, [&](const Trouble& one) { return explains_down_port(one, *workload); }))
+        std::ranges::any_of(troubles, [&](const Finding& one) { return explains_down_port(one, *workload); }))
       continue;
     troubles.push_back(
         {resources::workload_id(workload->name), workload->node,

@@ -79,7 +79,7 @@ class Way {
         on_the_way.insert({row_id(*port), logical_switch_id(port->parent)});
     }
     std::set<ResourceId> explained;
-    for (const Trouble& trouble : troubles(context_))
+    for (const Finding& trouble : troubles(context_))
       if (on_the_way.contains(trouble.resource) || trouble.resource.kind == kNorthdKind) {
         found_.push_back(to_text(trouble));
         explained.insert(trouble.resource);

@@ -17,9 +17,9 @@
 namespace kiln::health {
 namespace {
 
-using network::Finding;
 using network::Manager;
 using network::Row;
+using network::RowFinding;
 
 /// A sandbox has no unmanaged ports, and its chassis is not the deployment's.
 bool is_judged(const std::string& slug, const RowKind& kind, const Desired& desired) {
@@ -32,7 +32,7 @@ network::Report run_rules(const resources::Context& context, const network::Mode
   network::Report report(model, &environment);
   check_rows(report);
   std::erase_if(report.findings,
-                [&](const Finding& one) { return !is_judged(one.slug, *one.row->kind, context.desired); });
+                [&](const RowFinding& one) { return !is_judged(one.slug, *one.row->kind, context.desired); });
   return report;
 }
 
@@ -42,44 +42,48 @@ const network::Report& live_report(const resources::Context& context) {
 }
 
 /// The configured row of a finding, or null.
-const Row* configured_row(const Finding& finding) {
+const Row* configured_row(const RowFinding& finding) {
   if (finding.row->spec() != nullptr) return finding.row;
   return finding.other != nullptr && finding.other->spec() != nullptr ? finding.other : nullptr;
 }
 
 /// True if the finding is about a row that validation did not see.
-bool has_unconfigured_row(const Finding& finding) {
+bool has_unconfigured_row(const RowFinding& finding) {
   return finding.row->spec() == nullptr || (finding.other != nullptr && finding.other->spec() == nullptr);
 }
 
-Span place_of(const Finding& finding) {
-  return finding.span.known() || finding.notes.empty() ? finding.span : finding.notes.front().span;
+Span place_of(const RowFinding& finding) {
+  return finding.place.known() || finding.notes.empty() ? finding.place : finding.notes.front().span;
+}
+
+const std::string& remedy_of(const RowFinding& finding) {
+  return finding.remedy.empty() ? finding.fix : finding.remedy;
 }
 
 /// The row that a finding is reported for: a configured one, or one of this configuration's provider, or
 /// null.
-const Row* judged_row(const Finding& finding, const Desired& desired) {
+const Row* judged_row(const RowFinding& finding, const Desired& desired) {
   if (const Row* const row = configured_row(finding)) return row;
   return desired.provider.is_configured() && finding.row->manager() == Manager::provider ? finding.row
                                                                                          : nullptr;
 }
 
 /// Nothing unless the finding makes such a row unhealthy.
-std::optional<Trouble> as_trouble(const Finding& finding, const Desired& desired) {
+std::optional<Finding> as_trouble(const RowFinding& finding, const Desired& desired) {
   const Row* row = judged_row(finding, desired);
   if (row == nullptr || finding.problem.empty() || finding.verdict == network::Verdict::unknown)
     return std::nullopt;
   if (row->spec() == nullptr)
-    return Trouble{resources::provider_rows_id(desired.cluster.name),
+    return Finding{resources::provider_rows_id(desired.cluster.name),
                    kCluster,
                    provider_subject(*row) + ": " + finding.problem,
-                   finding.fix,
+                   remedy_of(finding),
                    Passing::by_hand,
                    desired.provider.places.self};
-  return Trouble{resources::row_id(*row->spec()),
+  return Finding{resources::row_id(*row->spec()),
                  kCluster,
                  finding.problem,
-                 finding.fix,
+                 remedy_of(finding),
                  Passing::by_hand,
                  place_of(finding)};
 }
@@ -88,7 +92,7 @@ std::optional<Trouble> as_trouble(const Finding& finding, const Desired& desired
 class EarlierFindings {
  public:
   EarlierFindings(const network::Report& before, const network::Model& after) : model_(before.model) {
-    for (const Finding& finding : before.findings)
+    for (const RowFinding& finding : before.findings)
       for (const Row* row : {finding.row, finding.other})
         if (row != nullptr)
           known_.emplace(finding.slug, finding.detail,
@@ -96,7 +100,7 @@ class EarlierFindings {
   }
 
   /// Of three rows with one address any two can be paired, so each row counts by itself.
-  bool has(const Finding& finding) const {
+  bool has(const RowFinding& finding) const {
     const auto is_known = [&](const Row* row) {
       return row != nullptr && known_.contains({finding.slug, finding.detail, row->uuid});
     };
@@ -107,7 +111,7 @@ class EarlierFindings {
   }
 
   /// True if the plan writes the value at fault, and the missing part could have been there before.
-  bool writes_mistake(const Finding& finding) const {
+  bool writes_mistake(const RowFinding& finding) const {
     const Row* waits = finding.prerequisite;
     if (finding.may_be_written || (waits != nullptr && model_.find(*waits->kind, waits->uuid) == nullptr))
       return false;
@@ -122,8 +126,8 @@ class EarlierFindings {
 };
 
 /// A new conflict with another manager's row harms that manager's guests, so it stops the plan.
-Diag as_conflict(const Finding& finding, bool is_new) {
-  Diag diag = static_cast<const Diag&>(finding);
+Diag as_conflict(const RowFinding& finding, bool is_new) {
+  Diag diag = finding.diag();
   if (!diag.span.known() && !diag.notes.empty()) {
     diag.span = diag.notes.front().span;
     diag.notes.clear();
@@ -145,19 +149,19 @@ network::Environment planned_environment(const resources::Context& context) {
   return planned;
 }
 
-Diag as_mistake(const Finding& finding, const Desired& desired) {
+Diag as_mistake(const RowFinding& finding, const Desired& desired) {
   const Row& row = *configured_row(finding);
   Diags one;
   Diag& diag = one.error("unusable-in-ovn", place_of(finding),
                          std::string(row.kind->called) + " `" + row.label() + "`: " + finding.problem);
   diag.severity = desired.safety.severity_of_doubts();
-  diag.help = finding.fix;
+  diag.help = remedy_of(finding);
   return diag;
 }
 
 std::vector<Span> confirmed_in(const network::Report& report, const Desired& desired) {
   std::set<std::tuple<const Row*, std::string, std::string>> open;
-  for (const Finding& finding : report.findings)
+  for (const RowFinding& finding : report.findings)
     for (const std::string& key : {finding.key, std::string()})
       open.emplace(finding.row, key, finding.detail);
   std::map<Span, bool> holds;  // the rows of a range share a place
@@ -199,10 +203,10 @@ bool may_be_confirmed(std::string_view slug) {
          slug == "nat-without-gateway";
 }
 
-void add_rule_troubles(const resources::Context& context, std::vector<Trouble>& troubles,
+void add_rule_troubles(const resources::Context& context, std::vector<Finding>& troubles,
                        std::vector<std::string>& unchecked) {
   std::set<std::pair<const Row*, std::string>> reported;
-  for (const Finding& finding : live_report(context).findings)
+  for (const RowFinding& finding : live_report(context).findings)
     if (auto trouble = as_trouble(finding, context.desired);
         trouble && reported.emplace(judged_row(finding, context.desired), finding.key).second)
       troubles.push_back(std::move(*trouble));
@@ -225,15 +229,17 @@ std::vector<Span> check_planned_rows(const resources::Context& context, Plan& pl
   const network::Report& after = writes ? planned : before;
 
   std::set<std::pair<ResourceId, std::string>> shown;
-  for (const Finding& finding : before.findings)
-    if (const auto trouble = as_trouble(finding, desired)) shown.emplace(trouble->resource, trouble->seen);
-  std::erase_if(plan.troubles, [&](const Trouble& one) { return shown.contains({one.resource, one.seen}); });
+  for (const RowFinding& finding : before.findings)
+    if (const auto trouble = as_trouble(finding, desired))
+      shown.emplace(trouble->resource, trouble->evidence);
+  std::erase_if(plan.troubles,
+                [&](const Finding& one) { return shown.contains({one.resource, one.evidence}); });
 
   const EarlierFindings earlier(before, after.model);
   std::set<std::pair<const Row*, std::string>> reported;
-  for (const Finding& finding : after.findings) {
+  for (const RowFinding& finding : after.findings) {
     const bool is_new = !earlier.has(finding);
-    std::optional<Trouble> trouble = as_trouble(finding, desired);
+    std::optional<Finding> trouble = as_trouble(finding, desired);
     if (!trouble || (is_new && configured_row(finding) == nullptr) ||
         (is_new && finding.slug.starts_with("duplicate-") && finding.key != "name")) {
       if (has_unconfigured_row(finding) && finding.verdict == network::Verdict::broken &&
@@ -249,7 +255,7 @@ std::vector<Span> check_planned_rows(const resources::Context& context, Plan& pl
       plan.troubles.push_back(std::move(*trouble));
     }
   }
-  std::ranges::stable_sort(plan.troubles, {}, &Trouble::resource);
+  std::ranges::stable_sort(plan.troubles, {}, &Finding::resource);
   return confirmed_in(after, desired);
 }
 

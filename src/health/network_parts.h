@@ -4,10 +4,10 @@
 #include <vector>
 
 #include "base/diag.h"
+#include "model/finding.h"
 #include "model/look.h"
 #include "model/row.h"
 #include "model/spec.h"
-#include "model/trouble.h"
 #include "resources/context.h"
 
 /// The checks behind networks.h.
@@ -16,7 +16,7 @@ namespace kiln::health {
 
 /// Adds the configured rows that the rules find broken in the live database, and the names of those that they
 /// cannot judge.
-void add_rule_troubles(const resources::Context& context, std::vector<Trouble>& troubles,
+void add_rule_troubles(const resources::Context& context, std::vector<Finding>& troubles,
                        std::vector<std::string>& unchecked);
 
 /// Router ports without a network, if the schema of the northbound database requires one.
@@ -27,7 +27,7 @@ void check_fatal_peers(const resources::Context& context, Diags& diags);
 void check_selection_fields(const resources::Context& context, Diags& diags);
 
 /// Gateways that no chassis has claimed.
-void add_gateway_troubles(const resources::Context& context, std::vector<Trouble>& troubles,
+void add_gateway_troubles(const resources::Context& context, std::vector<Finding>& troubles,
                           std::vector<std::string>& unchecked);
-void add_down_port_troubles(const resources::Context& context, std::vector<Trouble>& troubles);
+void add_down_port_troubles(const resources::Context& context, std::vector<Finding>& troubles);
 }  // namespace kiln::health

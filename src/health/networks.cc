@@ -18,11 +18,11 @@
 #include "health/rejected_rows.h"
 #include "model/database.h"
 #include "model/fact.h"
+#include "model/finding.h"
 #include "model/id.h"
 #include "model/look.h"
 #include "model/row.h"
 #include "model/spec.h"
-#include "model/trouble.h"
 #include "resources/context.h"
 #include "resources/ids.h"
 #include "resources/nb/rows.h"
@@ -96,8 +96,8 @@ std::vector<Probe> network_probes(const Desired& desired, const resources::Place
   return probes;
 }
 
-std::vector<Trouble> logged_rejections(const Context& context) {
-  std::vector<Trouble> troubles;
+std::vector<Finding> logged_rejections(const Context& context) {
+  std::vector<Finding> troubles;
   std::set<ResourceId> reported;
   std::set<std::vector<std::string>> searched;
   for (const Probe& probe : rejection_log_probes(context.desired, context.placement)) {
@@ -113,15 +113,15 @@ std::vector<Trouble> logged_rejections(const Context& context) {
   return troubles;
 }
 
-void add_network_troubles(const Context& context, std::vector<Trouble>& troubles) {
+void add_network_troubles(const Context& context, std::vector<Finding>& troubles) {
   if (!has_northbound_rows(context) || context.options.scope.renewals) return;
   add_down_port_troubles(context, troubles);
   const std::size_t first = troubles.size();
   std::vector<std::string> unchecked;
   add_rule_troubles(context, troubles, unchecked);
   std::set<ResourceId> reported;
-  for (const Trouble& trouble : std::span(troubles).subspan(first)) reported.insert(trouble.resource);
-  for (Trouble& trouble : logged_rejections(context))
+  for (const Finding& trouble : std::span(troubles).subspan(first)) reported.insert(trouble.resource);
+  for (Finding& trouble : logged_rejections(context))
     if (!reported.contains(trouble.resource)) troubles.push_back(std::move(trouble));
   add_gateway_troubles(context, troubles, unchecked);
 
@@ -137,7 +137,7 @@ void add_network_troubles(const Context& context, std::vector<Trouble>& troubles
 std::vector<std::string> unchecked_networks(const Context& context) {
   std::vector<std::string> sentences;
   if (!has_northbound_rows(context)) return sentences;
-  std::vector<Trouble> troubles;
+  std::vector<Finding> troubles;
   std::vector<std::string> unchecked;
   add_gateway_troubles(context, troubles, unchecked);
   add_rule_troubles(context, troubles, unchecked);

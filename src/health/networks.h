@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "base/diag.h"
+#include "model/finding.h"
 #include "model/look.h"
 #include "model/plan.h"
 #include "model/spec.h"
-#include "model/trouble.h"
 #include "resources/context.h"
 #include "resources/placement.h"
 
@@ -20,7 +20,7 @@ namespace kiln::health {
 std::vector<Probe> network_probes(const Desired& desired, const resources::Placement& placement);
 
 /// Adds the problems. A symptom is left out if `troubles` already has its cause.
-void add_network_troubles(const resources::Context& context, std::vector<Trouble>& troubles);
+void add_network_troubles(const resources::Context& context, std::vector<Finding>& troubles);
 
 /// A sentence for each thing that could not be checked, with the reason.
 std::vector<std::string> unchecked_networks(const resources::Context& context);
@@ -39,7 +39,7 @@ bool may_be_confirmed(std::string_view slug);
 /// log a rejected row only when they process it, so these are worth repeating after rows were written.
 std::vector<Probe> rejection_log_probes(const Desired& desired, const resources::Placement& placement);
 /// The rows that those logs name and that still have the rejected value.
-std::vector<Trouble> logged_rejections(const resources::Context& context);
+std::vector<Finding> logged_rejections(const resources::Context& context);
 
 /// The schema that is served, or else the one that a new database would get; "" if neither is known.
 std::string northbound_schema(const resources::Context& context);

@@ -12,11 +12,11 @@
 #include "health/network_for_test.h"
 #include "model/database.h"
 #include "model/fact.h"
+#include "model/finding.h"
 #include "model/id.h"
 #include "model/look.h"
 #include "model/row.h"
 #include "model/spec.h"
-#include "model/trouble.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
 
@@ -60,12 +60,12 @@ class NetworksTest : public testing::Test, public LiveDeployment {
     insert(Database::northbound, "NB_Global",
            {{"options", ovsdb::Value::string_map({{"northd_internal_version", version + "-20.27.0-70.6"}})}});
   }
-  std::string problems(std::vector<Trouble> troubles = {}) {
+  std::string problems(std::vector<Finding> troubles = {}) {
     const auto known = std::ssize(troubles);
     add_network_troubles(context(), troubles);
     troubles.erase(troubles.begin(), troubles.begin() + known);
     std::string text;
-    for (const Trouble& trouble : troubles) text += to_text(trouble) + '\n';
+    for (const Finding& trouble : troubles) text += to_text(trouble) + '\n';
     return text;
   }
 
@@ -95,7 +95,7 @@ class NetworksTest : public testing::Test, public LiveDeployment {
 
   Uuid port_;
   Uuid switch_;
-  std::vector<Trouble> planned_problems_;
+  std::vector<Finding> planned_problems_;
 };
 
 TEST_F(NetworksTest, a_configuration_of_plain_ports_adds_no_query) {

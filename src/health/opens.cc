@@ -57,7 +57,7 @@ class Guard {
  public:
   explicit Guard(const Context& context) : context_(context), facts_(context.facts) {}
 
-  std::vector<Trouble> all() && {
+  std::vector<Finding> all() && {
     const bool own = !context_.desired.has_external_databases();
     for (const Database database : kClustered)
       if (own) judge_connections(database);
@@ -282,7 +282,7 @@ class Guard {
   const Context& context_;
   const Facts& facts_;
   std::map<std::string, std::set<std::string>> explained_;  ///< ports, by daemon
-  std::vector<Trouble> troubles_;
+  std::vector<Finding> troubles_;
 };
 
 }  // namespace
@@ -307,7 +307,7 @@ std::vector<Probe> probes_of_openings(const Desired& desired, const Placement& p
   return probes;
 }
 
-std::vector<Trouble> openings(const Context& context) {
+std::vector<Finding> openings(const Context& context) {
   return Guard(context).all();
 }
 

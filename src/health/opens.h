@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "model/trouble.h"
+#include "model/finding.h"
 #include "resources/context.h"
 
 namespace kiln::health {
@@ -13,6 +13,6 @@ std::vector<Probe> probes_of_openings(const Desired& desired, const resources::P
 /// Whatever opens a database, or a switch of kiln's, to the network, and the file has not: rows of
 /// Connection, Manager and Controller, arguments of the servers, what they were told while they run, and
 /// sockets that nothing of these explains. What only listens on the host itself opens nothing to the network.
-std::vector<Trouble> openings(const resources::Context& context);
+std::vector<Finding> openings(const resources::Context& context);
 
 }  // namespace kiln::health

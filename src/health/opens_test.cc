@@ -62,7 +62,7 @@ TEST(Openings, what_a_server_was_told_while_it_runs_is_told_with_what_closes_it)
                 "openvswitch/n1 on n1: the remote ptcp:6640 was added to the running server and opens "
                 "Open_vSwitch to " +
                 kUnguarded);
-  EXPECT_EQ(openings(Context(bench.desired, bench.placement, bench.facts)).front().mend,
+  EXPECT_EQ(openings(Context(bench.desired, bench.placement, bench.facts)).front().fix,
             "run `ovn-appctl -t /run/ovn/ovnnb_db.ctl ovsdb-server/remove-remote ptcp:16641` on that node");
 }
 
@@ -132,9 +132,9 @@ TEST(Openings, one_that_is_a_member_leaves_before_it_is_stopped) {
   }
   bench.see("n1", RaftLook{Database::northbound}, raft);
   bench.see("n1", ListenersLook{}, ListenersSeen{{}, {}, {{4711, "192.0.2.11", 16643, {}}}});
-  const std::vector<Trouble> found = openings(Context(bench.desired, bench.placement, bench.facts));
+  const std::vector<Finding> found = openings(Context(bench.desired, bench.placement, bench.facts));
   ASSERT_EQ(found.size(), 1U);
-  EXPECT_EQ(found[0].mend,
+  EXPECT_EQ(found[0].fix,
             "run `kiln apply` to remove it from the OVN_Northbound cluster, then stop it; until then it "
             "counts towards the quorum");
 }

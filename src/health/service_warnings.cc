@@ -11,9 +11,9 @@
 
 #include "base/text.h"
 #include "health/live_vips.h"
+#include "model/finding.h"
 #include "model/id.h"
 #include "model/spec.h"
-#include "model/trouble.h"
 #include "resources/context.h"
 #include "resources/ids.h"
 #include "resources/ovs/stopped_guests.h"
@@ -23,7 +23,7 @@ namespace {
 
 using BackendState = LiveBackend::State;
 
-Trouble warning_about(const LiveVip& vip, std::string text, std::string fix) {
+Finding warning_about(const LiveVip& vip, std::string text, std::string fix) {
   return {{vip.row->kind->name, std::string(vip.row->marked_key())},
           kCluster,
           std::move(text),
@@ -36,7 +36,7 @@ std::size_t count_backends(const LiveVip& vip, BackendState state) {
   return static_cast<std::size_t>(std::ranges::count(vip.backends, state, &LiveBackend::state));
 }
 
-Trouble without_live_backend(const LiveVip& vip) {
+Finding without_live_backend(const LiveVip& vip) {
   const std::string start = "VIP " + vip.name + " has no live backend: ";
   if (vip.backends.empty())
     return warning_about(vip, start + "its list of backends is empty", "add a backend, or remove the VIP");
@@ -53,7 +53,7 @@ Trouble without_live_backend(const LiveVip& vip) {
 }
 
 /// These backends have the same state and cause.
-Trouble still_in_rotation(const LiveVip& vip, const std::vector<const LiveBackend*>& backends) {
+Finding still_in_rotation(const LiveVip& vip, const std::vector<const LiveBackend*>& backends) {
   constexpr std::size_t kMostInCommand = 4;
   const LiveBackend& first = *backends.front();
   std::vector<std::string> addresses;
@@ -79,8 +79,8 @@ Trouble still_in_rotation(const LiveVip& vip, const std::vector<const LiveBacken
 
 }  // namespace
 
-std::vector<Trouble> vip_warnings(const std::vector<LiveVip>& vips) {
-  std::vector<Trouble> warnings;
+std::vector<Finding> vip_warnings(const std::vector<LiveVip>& vips) {
+  std::vector<Finding> warnings;
   for (const LiveVip& vip : vips) {
     const bool may_work =
         count_backends(vip, BackendState::online) + count_backends(vip, BackendState::untested) > 0;
@@ -94,8 +94,8 @@ std::vector<Trouble> vip_warnings(const std::vector<LiveVip>& vips) {
   return warnings;
 }
 
-std::vector<Trouble> guest_warnings(const resources::Context& context) {
-  std::vector<Trouble> warnings;
+std::vector<Finding> guest_warnings(const resources::Context& context) {
+  std::vector<Finding> warnings;
   for (const auto& [name, why] : resources::stopped_guests(context.desired, context.facts)) {
     const WorkloadSpec& workload = context.desired.workloads.at(name);
     warnings.push_back(

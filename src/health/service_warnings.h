@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "health/live_vips.h"
-#include "model/trouble.h"
+#include "model/finding.h"
 #include "resources/context.h"
 
 /// Guests and services that do not work although the network does. Their owners start and stop them, so these
@@ -12,9 +12,9 @@
 namespace kiln::health {
 
 /// VIPs without a live backend, and backends that get connections although they are down or may be.
-std::vector<Trouble> vip_warnings(const std::vector<LiveVip>& vips);
+std::vector<Finding> vip_warnings(const std::vector<LiveVip>& vips);
 
 /// One for each stopped guest.
-std::vector<Trouble> guest_warnings(const resources::Context& context);
+std::vector<Finding> guest_warnings(const resources::Context& context);
 
 }  // namespace kiln::health

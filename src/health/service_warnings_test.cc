@@ -16,11 +16,11 @@
 #include "health/works.h"
 #include "model/database.h"
 #include "model/fact.h"
+#include "model/finding.h"
 #include "model/id.h"
 #include "model/look.h"
 #include "model/row.h"
 #include "model/spec.h"
-#include "model/trouble.h"
 #include "ovsdb/value.h"
 #include "resources/daemon_status.h"
 #include "resources/ovs/unwanted_chassis.h"
@@ -49,8 +49,8 @@ class ServiceWarningsTest : public testing::Test, public LiveDeployment {
 
   Texts warnings(int now_s = 0) {
     Texts texts;
-    for (const Trouble& one : vip_warnings(live_vips(context(), TimePoint(std::chrono::seconds(now_s)))))
-      texts.push_back(one.seen);
+    for (const Finding& one : vip_warnings(live_vips(context(), TimePoint(std::chrono::seconds(now_s)))))
+      texts.push_back(one.evidence);
     return texts;
   }
 
@@ -95,7 +95,7 @@ TEST_F(ServiceWarningsTest, a_stopped_guest_is_down_although_its_port_is_bound) 
   host.links.push_back({.name = "tap0", .mac = {}, .up = true, .addresses = {}, .carrier = false});
   overrides.set({"n2", HostLook{}}, host);
   EXPECT_EQ(warnings(), about_n2("the port is down"));
-  EXPECT_EQ(guest_warnings(context()).at(0).seen,
+  EXPECT_EQ(guest_warnings(context()).at(0).evidence,
             "workload vm2 is down: interface tap0 has no carrier on n2");
   overrides.set({"n2", HostLook{}}, Unknown{"no route to host"});
   EXPECT_TRUE(guest_warnings(context()).empty());

@@ -9,9 +9,9 @@
 #include "catalog/catalog.h"
 #include "health/live_network.h"
 #include "health/network_parts.h"
+#include "model/finding.h"
 #include "model/id.h"
 #include "model/row.h"
-#include "model/trouble.h"
 #include "resources/context.h"
 #include "resources/ids.h"
 #include "resources/provider/provider.h"
@@ -25,7 +25,7 @@ Span place_of_gateway(const RowSpec& row) {
 }
 
 void judge_binding(const resources::Context& context, const LiveGateway& gateway,
-                   std::vector<Trouble>& troubles) {
+                   std::vector<Finding>& troubles) {
   const std::map<std::string, network::Chassis>& chassis = live_environment(context).chassis;
   const std::vector<std::string>& candidates = gateway.candidates;
   if (std::ranges::find(candidates, gateway.active) != candidates.end()) return;
@@ -34,7 +34,7 @@ void judge_binding(const resources::Context& context, const LiveGateway& gateway
   };
   if (!candidates.empty() && std::ranges::all_of(candidates, is_excused)) return;
   const Desired& desired = context.desired;
-  Trouble trouble{gateway.spec == nullptr ? resources::provider_rows_id(desired.cluster.name)
+  Finding trouble{gateway.spec == nullptr ? resources::provider_rows_id(desired.cluster.name)
                                           : resources::row_id(*gateway.spec),
                   kCluster,
                   "the gateway is unbound, because it has no chassis to run on",
@@ -43,21 +43,21 @@ void judge_binding(const resources::Context& context, const LiveGateway& gateway
                   gateway.spec == nullptr ? desired.provider.places.at("gateway-nodes")
                                           : place_of_gateway(*gateway.spec)};
   if (!candidates.empty()) {
-    trouble.seen =
+    trouble.evidence =
         "the gateway is unbound: " +
         (candidates.size() == 1 ? "chassis " + candidates.front() + " has not claimed it"
                                 : "none of the chassis " + join(candidates, ", ") + " has claimed it");
-    trouble.mend = "check that ovn-controller runs there and is connected";
-    if (candidates.size() > 1) trouble.mend += ", and that BFD is up on its tunnels (`ovs-appctl bfd/show`)";
+    trouble.fix = "check that ovn-controller runs there and is connected";
+    if (candidates.size() > 1) trouble.fix += ", and that BFD is up on its tunnels (`ovs-appctl bfd/show`)";
     trouble.passing = Passing::after_steps;
   }
-  if (gateway.spec == nullptr) trouble.seen.insert(0, provider_subject(*gateway.of_provider) + ": ");
+  if (gateway.spec == nullptr) trouble.evidence.insert(0, provider_subject(*gateway.of_provider) + ": ");
   troubles.push_back(std::move(trouble));
 }
 
 }  // namespace
 
-void add_gateway_troubles(const resources::Context& context, std::vector<Trouble>& troubles,
+void add_gateway_troubles(const resources::Context& context, std::vector<Finding>& troubles,
                           std::vector<std::string>& unchecked) {
   if (context.desired.mode() == Mode::sandbox) return;
   const network::Environment& known = live_environment(context);

@@ -41,7 +41,7 @@ class Judge {
  public:
   explicit Judge(const Context& context) : context_(context), facts_(context.facts) {}
 
-  std::vector<Trouble> all() && {
+  std::vector<Finding> all() && {
     for (const NodeSpec* node : context_.desired.nodes_in_file_order()) {
       // One that does not answer at all is told by whoever counts the hosts.
       const auto* host = facts_.seen<HostSeen>(node->name, HostLook{});
@@ -381,7 +381,7 @@ class Judge {
 
   const Context& context_;
   const Facts& facts_;
-  std::vector<Trouble> troubles_;
+  std::vector<Finding> troubles_;
 };
 
 }  // namespace
@@ -444,21 +444,21 @@ std::vector<Probe> probes_of_works(const Desired& desired, const Placement& plac
   return probes;
 }
 
-std::vector<Trouble> troubles(const Context& context) {
-  std::vector<Trouble> found = Judge(context).all();
+std::vector<Finding> troubles(const Context& context) {
+  std::vector<Finding> found = Judge(context).all();
   add_sequence_troubles(context, found);
   add_network_troubles(context, found);
   add_provider_troubles(context, found);
-  std::ranges::stable_sort(found, {}, &Trouble::resource);
+  std::ranges::stable_sort(found, {}, &Finding::resource);
   return found;
 }
 
 bool any_behind(const Context& context) {
   // Most often nobody is, and nothing else has to be judged.
-  std::vector<Trouble> behind;
+  std::vector<Finding> behind;
   add_sequence_troubles(context, behind);
   if (behind.empty()) return false;
-  std::vector<Trouble> found = Judge(context).all();
+  std::vector<Finding> found = Judge(context).all();
   const std::size_t others = found.size();
   add_sequence_troubles(context, found);
   return found.size() > others;

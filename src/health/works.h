@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "model/trouble.h"
+#include "model/finding.h"
 #include "resources/context.h"
 
 namespace kiln::health {
@@ -15,15 +15,15 @@ std::vector<Probe> probes_of_works(const Desired& desired, const resources::Plac
 /// Whatever is as the file wants it and does not do its work, or does not tell. The one place that decides
 /// it: plan, the proof of apply, `status` and `doctor` ask here. What has a change is not judged (its daemon
 /// does not run, its row is another): the change says it. Sorted by resource.
-std::vector<Trouble> troubles(const resources::Context& context);
+std::vector<Finding> troubles(const resources::Context& context);
 
 /// It tells of a full disk, as `doctor`'s check `disk` does.
-inline bool is_of_disk(const Trouble& trouble) {
+inline bool is_of_disk(const Finding& trouble) {
   return trouble.resource.kind == kDiskKind;
 }
 
 /// It is of a member of a database: `status` and `doctor` tell of these where they tell of members.
-inline bool is_of_member(const Trouble& trouble) {
+inline bool is_of_member(const Finding& trouble) {
   return trouble.resource.kind == kDatabaseKind;
 }
 

@@ -66,7 +66,7 @@ const Keys& keys_of_switches() {  // Logical_Switch, other_config
 /// `spec`: the row in the file. `here`: names of the chassis where the port's workload is to be; to ask for
 /// that one changes nothing.
 void judge_keys(const ovsdb::Row& row, const RowSpec& spec, const char* column_name, const Keys& keys,
-                const std::string& where, std::vector<Trouble>& troubles,
+                const std::string& where, std::vector<Finding>& troubles,
                 const std::set<std::string>& here = {}) {
   if (network::has_meant_mark(row)) return;
   const State kilns = rows::seen_keys(spec, row);
@@ -98,7 +98,7 @@ std::map<std::string, std::set<std::string>> chassis_of_ports(const Context& con
 
 }  // namespace
 
-void add_key_troubles(const Context& context, std::vector<Trouble>& troubles) {
+void add_key_troubles(const Context& context, std::vector<Finding>& troubles) {
   if (const auto* rows = context.facts.seen<RowsSeen>(kCluster, switches_look()))
     for (const auto& [name, spec] : context.desired.rows_of(catalog::logical_switch()))
       for (const Uuid& uuid : rows->owned(context.mark(logical_switch_id(name))))

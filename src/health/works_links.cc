@@ -19,7 +19,7 @@ namespace {
 class LinkJudge {
  public:
   LinkJudge(const Context& context, const NodeSpec& node, const HostSeen& host,
-            std::vector<Trouble>& troubles)
+            std::vector<Finding>& troubles)
       : context_(context), node_(node), host_(host), troubles_(troubles) {}
 
   void judge() {
@@ -106,7 +106,7 @@ class LinkJudge {
   const Context& context_;
   const NodeSpec& node_;
   const HostSeen& host_;
-  std::vector<Trouble>& troubles_;
+  std::vector<Finding>& troubles_;
   std::set<std::string> judged_;
 };
 
@@ -147,7 +147,7 @@ const LinkSeen* underlay(const NodeSpec& node, const std::string& encap_ip, cons
 }
 
 void add_link_troubles(const Context& context, const NodeSpec& node, const HostSeen& host,
-                       std::vector<Trouble>& troubles) {
+                       std::vector<Finding>& troubles) {
   LinkJudge(context, node, host, troubles).judge();
 }
 

@@ -45,7 +45,7 @@ bool blocks_port(const PortOccupantSeen& occupant, const ServerPort& port, const
 }
 
 void add_port_troubles(const Context& context, const NodeSpec& node, Database database,
-                       const ListenersSeen& seen, std::vector<Trouble>& troubles) {
+                       const ListenersSeen& seen, std::vector<Finding>& troubles) {
   const std::string name(schema_name(database));
   const auto is_of_server = [&](const ListenerSeen& socket) { return socket.daemon == short_name(database); };
   for (const ServerPort& port : ports_of_server(context, node, database)) {
@@ -71,7 +71,7 @@ void add_port_troubles(const Context& context, const NodeSpec& node, Database da
 
 }  // namespace
 
-void add_listener_troubles(const Context& context, std::vector<Trouble>& troubles) {
+void add_listener_troubles(const Context& context, std::vector<Finding>& troubles) {
   for (const NodeSpec* node : context.nodes_with("central"))
     if (const auto* seen = context.facts.seen<ListenersSeen>(node->name, ListenersLook{}))
       for (const Database database : kClustered) add_port_troubles(context, *node, database, *seen, troubles);

@@ -23,7 +23,7 @@ std::string findings(const ListenersSeen& listeners) {
   bench.see_rows(kCluster, Database::northbound, "Connection",
                  {{row(1), {{"external_ids", ids({{kOwnerKey, "edge:listener/nb"}})}}}});
   bench.see("n1", ListenersLook{}, listeners);
-  std::vector<Trouble> troubles;
+  std::vector<Finding> troubles;
   add_listener_troubles(Context(bench.desired, bench.placement, bench.facts), troubles);
   return lines_of(troubles);
 }

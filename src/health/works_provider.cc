@@ -6,7 +6,7 @@
 
 namespace kiln::health {
 
-void add_provider_troubles(const resources::Context& context, std::vector<Trouble>& found) {
+void add_provider_troubles(const resources::Context& context, std::vector<Finding>& found) {
   for (const auto& [name, node] : context.desired.nodes) {
     if (!resources::runs_provider(context.desired, context.placement, name)) continue;
     const auto seen =
@@ -14,8 +14,8 @@ void add_provider_troubles(const resources::Context& context, std::vector<Troubl
     if (seen && seen->answers() && !seen->is_healthy())
       found.push_back({.resource = resources::provider_id(name),
                        .host = name,
-                       .seen = "the provider has no connection to the northbound database",
-                       .mend = "run `journalctl -u kiln-provider` on " + name + " to see why"});
+                       .evidence = "the provider has no connection to the northbound database",
+                       .fix = "run `journalctl -u kiln-provider` on " + name + " to see why"});
   }
 }
 

@@ -14,7 +14,7 @@ RowsLook datapaths_look() {
 }
 
 void add_refusal_trouble(const resources::Context& context, const NodeSpec& node,
-                         std::vector<Trouble>& troubles) {
+                         std::vector<Finding>& troubles) {
   const auto* flows = context.facts.seen<FlowsSeen>(node.name, flows_look(resources::kIntegrationBridge));
   const auto* datapaths = context.facts.seen<RowsSeen>(node.name, datapaths_look());
   // The userspace datapath has all of these, so a row that lacks one is the kernel's.
@@ -26,20 +26,20 @@ void add_refusal_trouble(const resources::Context& context, const NodeSpec& node
           lacking += (lacking.empty() ? "" : ", ") + std::string(feature);
   const std::string refusal = flows == nullptr ? "" : flows->refusal;
   if (lacking.empty() && refusal.empty()) return;
-  Trouble trouble{
+  Finding trouble{
       resources::chassis_id(node.name), node.name,
       "Open vSwitch refuses the flows of ovn-controller, so ACLs and other changes do not take effect: ",
       "run `kiln logs " + node.name +
           " ovn-controller` to see the flow, remove the cause, and restart ovn-controller",
       Passing::after_steps};
-  trouble.seen += lacking.empty() ? refusal : "the kernel's conntrack lacks " + lacking;
+  trouble.evidence += lacking.empty() ? refusal : "the kernel's conntrack lacks " + lacking;
   if (!lacking.empty()) {
-    trouble.mend =
+    trouble.fix =
         "boot a kernel with conntrack zones, marks, labels and NAT, or set `datapath = \"netdev\"` in " +
         datapath_table(node, resources::kIntegrationBridge);
     trouble.passing = Passing::by_hand;
   } else if (refusal.contains("TABLE_FULL")) {
-    trouble.mend =
+    trouble.fix =
         "raise the `flow_limit` that `ovs-vsctl list Flow_Table` shows on that node, and restart "
         "ovn-controller";
   }

@@ -25,13 +25,13 @@ HostName active_northd(const Context& context) {
   return {};
 }
 
-bool told(const std::vector<Trouble>& troubles, const std::string& kind, const HostName& host) {
-  return std::ranges::any_of(troubles, [&](const Trouble& trouble) {
+bool told(const std::vector<Finding>& troubles, const std::string& kind, const HostName& host) {
+  return std::ranges::any_of(troubles, [&](const Finding& trouble) {
     return trouble.resource.kind == kind && (host.empty() || trouble.host == host);
   });
 }
 
-void add_external_northd_trouble(const Context& context, std::vector<Trouble>& troubles) {
+void add_external_northd_trouble(const Context& context, std::vector<Finding>& troubles) {
   const auto* northbound = context.facts.seen<RowsSeen>(kCluster, northbound_sequence_look());
   const std::int64_t written = sequence_of(northbound, "nb_cfg");
   const std::int64_t processed = sequence_of(northbound, "sb_cfg");
@@ -74,7 +74,7 @@ std::vector<const NodeSpec*> chassis_at_work(const Context& context) {
   return at_work;
 }
 
-void add_sequence_troubles(const Context& context, std::vector<Trouble>& troubles) {
+void add_sequence_troubles(const Context& context, std::vector<Finding>& troubles) {
   if (context.desired.connects_directly()) add_external_northd_trouble(context, troubles);
   if (context.desired.has_external_databases()) return;
   const Facts& facts = context.facts;

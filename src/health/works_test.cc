@@ -86,7 +86,7 @@ TEST(Works, a_port_that_open_vswitch_could_not_make_is_told_in_its_words) {
 TEST(Works, the_userspace_datapath_is_not_advised_where_the_kernel_module_is_loaded) {
   Bench bench = well();
   put_interface(bench, {{"ofport", ovsdb::Value(std::int64_t{-1})}});
-  const auto fix = [&] { return troubles(Context(bench.desired, bench.placement, bench.facts)).at(0).mend; };
+  const auto fix = [&] { return troubles(Context(bench.desired, bench.placement, bench.facts)).at(0).fix; };
   const std::string log = "run `journalctl -u ovs-vswitchd.service` on that node to see why";
   EXPECT_EQ(fix(), log + "; if `modprobe openvswitch` fails, set `datapath = \"netdev\"` in [nodes.n1]");
   HostSeen host = *bench.facts.seen<HostSeen>("n1", HostLook{});
@@ -284,7 +284,7 @@ TEST(Works, what_decides_where_packets_go_on_a_bridge_of_the_file_is_told) {
             "packets\n");
   EXPECT_EQ(with({1, {"priority=0 actions=NORMAL"}, {{"eth2", "NO_FWD NO_FLOOD"}}}),
             "bridge/n1/br-phys on n1: port eth2 on br-phys is set to NO_FWD NO_FLOOD\n");
-  EXPECT_EQ(troubles(Context(bench.desired, bench.placement, bench.facts)).front().mend,
+  EXPECT_EQ(troubles(Context(bench.desired, bench.placement, bench.facts)).front().fix,
             "on that node, run `ovs-ofctl mod-port br-phys eth2 forward` and `ovs-ofctl mod-port br-phys "
             "eth2 flood`");
 }

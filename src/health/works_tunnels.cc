@@ -34,11 +34,11 @@ struct TunnelEnd {
 
 class TunnelJudge {
  public:
-  TunnelJudge(const Context& context, std::vector<Trouble>& troubles)
+  TunnelJudge(const Context& context, std::vector<Finding>& troubles)
       : context_(context), facts_(context.facts), troubles_(troubles) {}
 
   void judge() {
-    for (const Trouble& trouble : troubles_)
+    for (const Finding& trouble : troubles_)
       if (trouble.resource.kind == kChassisKind) told_.insert(trouble.host);
     for (const NodeSpec* node : context_.nodes_with("chassis"))
       if (works_so_far(*node)) {
@@ -187,7 +187,7 @@ class TunnelJudge {
 
   const Context& context_;
   const Facts& facts_;
-  std::vector<Trouble>& troubles_;
+  std::vector<Finding>& troubles_;
   std::set<HostName> told_;
   std::vector<TunnelEnd> ends_;
   std::unordered_map<std::string_view, std::size_t> index_;  ///< into ends_, by name
@@ -205,7 +205,7 @@ bool encaps_are_written(const Facts& facts, const NodeSpec& node) {
          (holds("ovn-encap-ip", node.encap_ips()) && holds("ovn-encap-type", node.encap.types));
 }
 
-void add_tunnel_troubles(const Context& context, std::vector<Trouble>& troubles) {
+void add_tunnel_troubles(const Context& context, std::vector<Finding>& troubles) {
   TunnelJudge(context, troubles).judge();
 }
 

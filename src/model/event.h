@@ -124,7 +124,7 @@ struct Report {
   /// `troubles`, then for what else remains.
   std::vector<std::string> remaining;
   std::vector<Change> changes;
-  std::vector<Trouble> troubles;
+  std::vector<Finding> troubles;
   std::vector<Readiness> readiness;
   std::vector<HostName> silent;    ///< hosts that did not answer that look
   std::size_t by_hand = 0;         ///< of `remaining`: what no further run ends

@@ -8,11 +8,11 @@
 #include "base/seams.h"
 #include "model/action.h"
 #include "model/condition.h"
+#include "model/finding.h"
 #include "model/look.h"
 #include "model/readiness.h"
 #include "model/release_note.h"
 #include "model/state.h"
-#include "model/trouble.h"
 
 /// A plan is a graph of steps. A step looks whether its guards hold, does its actions in order, then waits
 /// for its gates. What apply does is exactly what is in here.
@@ -95,7 +95,7 @@ struct Plan {
   std::vector<Step> steps;      ///< in an order that respects `needs`
   std::vector<std::string> warnings;
   std::vector<Hindrance> hindrances;  ///< those of the warnings that may keep a run from beginning
-  std::vector<Trouble> troubles;      ///< what is as wanted and does not work: nothing that steps would mend
+  std::vector<Finding> troubles;      ///< what is as wanted and does not work: nothing that steps would mend
   std::vector<Beside> beside;         ///< what others have, sorted by kind and text; no part of the plan's id
   std::vector<ReleaseNote> release_notes;      ///< of the way to another release; no part of its id either
   std::vector<Readiness> readiness;            ///< of all nodes while the databases wait for some; likewise

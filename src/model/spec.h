@@ -421,7 +421,7 @@ struct PauseSpec {
 struct Assumption {
   ResourceId row;
   std::string slug;
-  std::string key;     ///< as in network::Finding
+  std::string key;     ///< as in network::RowFinding
   std::string detail;  ///< likewise
   Span place;
 };

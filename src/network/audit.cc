@@ -20,18 +20,18 @@ AuditedRow audited(const Row& row) {
 }
 
 /// Findings with the same text here have one cause. A missing object is one cause for all that name it.
-std::string cause_of(const Finding& finding) {
+std::string cause_of(const RowFinding& finding) {
   if (finding.slug.starts_with("unknown-") && !finding.detail.empty()) return finding.detail;
   if (finding.slug == "duplicate-ip" || finding.slug == "duplicate-mac")
     return finding.detail + finding.other->uuid.text();
   return finding.row->uuid.text() + finding.key + finding.detail +
-         (finding.other == nullptr ? finding.help : finding.other->uuid.text());
+         (finding.other == nullptr ? finding.fix : finding.other->uuid.text());
 }
 
 }  // namespace
 
-std::size_t Audit::count(Severity severity) const {
-  return static_cast<std::size_t>(std::ranges::count(findings, severity, &AuditFinding::severity));
+std::size_t Audit::count(Health severity) const {
+  return static_cast<std::size_t>(std::ranges::count(findings, severity, &AuditedCause::severity));
 }
 
 Audit audit(const ovsdb::Tables& tables) {
@@ -41,23 +41,25 @@ Audit audit(const ovsdb::Tables& tables) {
   check_syntax(report);
 
   check_unused_rows(report);
+  check_overrides(report);
+  check_next_hops(report);
 
   Audit result;
   for (const auto& [name, table] : tables) result.rows += table.size();
-  std::map<std::tuple<Severity, std::string, std::string>, std::size_t> causes;
+  std::map<std::tuple<Health, std::string, std::string>, std::size_t> causes;
   std::set<std::pair<std::size_t, Uuid>> listed;
-  for (const Finding& finding : report.findings) {
+  for (const RowFinding& finding : report.findings) {
     const auto [cause, is_new] =
         causes.try_emplace({finding.severity, finding.slug, cause_of(finding)}, result.findings.size());
-    if (is_new) result.findings.push_back({finding.severity, finding.slug, finding.message, {}});
+    if (is_new) result.findings.push_back({finding, {}});
     for (const Row* row : {finding.row, finding.other})
       if (row != nullptr && listed.emplace(cause->second, row->uuid).second)
         result.findings[cause->second].rows.push_back(audited(*row));
   }
-  std::ranges::stable_sort(result.findings, [](const AuditFinding& one, const AuditFinding& other) {
+  std::ranges::stable_sort(result.findings, [](const AuditedCause& one, const AuditedCause& other) {
     if (one.severity != other.severity || one.slug != other.slug)
       return std::tie(one.severity, one.slug) < std::tie(other.severity, other.slug);
-    return natural_less(one.message, other.message);
+    return natural_less(one.evidence, other.evidence);
   });
   return result;
 }

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "base/diag.h"
+#include "model/finding.h"
 #include "model/row.h"
 #include "ovsdb/value.h"
 
@@ -19,10 +19,7 @@ struct AuditedRow {
 };
 
 /// One cause, with the rows that it affects.
-struct AuditFinding {
-  Severity severity;
-  std::string slug;
-  std::string message;
+struct AuditedCause : Finding {
   std::vector<AuditedRow> rows;
 };
 
@@ -30,9 +27,9 @@ struct Audit {
   std::string source = {};  ///< a path or a remote
   std::string schema_version = {};
   std::size_t rows = 0;
-  std::vector<AuditFinding> findings = {};  ///< errors first, then by slug
+  std::vector<AuditedCause> findings = {};  ///< errors first, then by slug
 
-  std::size_t count(Severity severity) const;
+  std::size_t count(Health severity) const;
 };
 
 /// Runs every rule on all managed and unmanaged rows of a northbound database.

@@ -30,8 +30,8 @@ class AuditTest : public testing::Test {
   }
   std::string slugs() const {
     Texts found;
-    for (const AuditFinding& finding : audit(tables_of(desired_, false)).findings)
-      found.push_back((finding.severity == Severity::error ? "" : "?") + finding.slug);
+    for (const AuditedCause& finding : audit(tables_of(desired_, false)).findings)
+      found.push_back((finding.severity == Health::fail ? "" : "?") + finding.slug);
     return join(found, " ");
   }
 

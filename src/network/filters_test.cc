@@ -43,7 +43,7 @@ class FiltersTest : public testing::Test {
     Report report(model, &environment);
     check_unmanaged_acls(report);
     Texts texts;
-    for (const Finding& finding : report.findings)
+    for (const RowFinding& finding : report.findings)
       texts.push_back(finding.row->label() + ": " + finding.problem.substr(0, finding.problem.rfind(": ")));
     return texts;
   }
@@ -52,7 +52,7 @@ class FiltersTest : public testing::Test {
     Report report(network_.model(false));
     check_acl_order(report);
     Texts texts;
-    for (const Finding& finding : report.findings)
+    for (const RowFinding& finding : report.findings)
       texts.push_back(finding.slug + ' ' + finding.row->label() + ' ' + finding.other->label());
     return texts;
   }

@@ -5,64 +5,69 @@
 
 namespace kiln::network {
 
-Finding& Finding::note(std::string text, const Row& at, const std::string& at_key) {
+RowFinding& RowFinding::note(std::string text, const Row& at, const std::string& at_key) {
   other = &at;
   if (const Span place = at.place(at_key); place.known()) notes.push_back({std::move(text), place});
   return *this;
 }
 
-Finding& Finding::advise(std::string text) {
-  help = std::move(text);
-  if (fix.empty()) fix = help;
+RowFinding& RowFinding::advise(std::string text) {
+  fix = std::move(text);
   return *this;
 }
 
-Finding& Finding::unhealthy(std::string what, std::string how) {
+RowFinding& RowFinding::unhealthy(std::string what, std::string how) {
   problem = std::move(what);
-  fix = how.empty() ? help : std::move(how);
+  remedy = std::move(how);
   return *this;
 }
 
-Finding& Finding::about(std::string text) {
+RowFinding& RowFinding::about(std::string text) {
   detail = std::move(text);
   return *this;
 }
 
-Finding& Report::error(std::string slug, const Row& row, std::string key, std::string message) {
-  Finding& finding = findings.emplace_back();
+Diag RowFinding::diag() const {
+  Diag diag = Finding::diag();
+  diag.notes = notes;
+  return diag;
+}
+
+RowFinding& Report::error(std::string slug, const Row& row, std::string key, std::string message) {
+  RowFinding& finding = findings.emplace_back();
   finding.slug = std::move(slug);
-  finding.message = std::move(message);
-  finding.span = row.place(key);
+  finding.evidence = std::move(message);
+  finding.place = row.place(key);
   finding.row = &row;
   finding.key = std::move(key);
   return finding;
 }
 
-Finding& Report::doubt(std::string slug, const Row& row, std::string key, std::string message) {
-  Finding& finding = error(std::move(slug), row, std::move(key), std::move(message));
+RowFinding& Report::doubt(std::string slug, const Row& row, std::string key, std::string message) {
+  RowFinding& finding = error(std::move(slug), row, std::move(key), std::move(message));
   finding.is_doubt = true;
   return finding;
 }
 
-Finding& Report::warning(std::string slug, const Row& row, std::string key, std::string message) {
-  Finding& finding = error(std::move(slug), row, std::move(key), std::move(message));
-  finding.severity = Severity::warning;
+RowFinding& Report::warning(std::string slug, const Row& row, std::string key, std::string message) {
+  RowFinding& finding = error(std::move(slug), row, std::move(key), std::move(message));
+  finding.severity = Health::warn;
   return finding;
 }
 
-Finding& Report::problem(std::string slug, const Row& row, std::string key, const std::string& what,
-                         std::string fix) {
-  Finding& finding = warning(std::move(slug), row, std::move(key), row.subject() + ": " + what);
+RowFinding& Report::problem(std::string slug, const Row& row, std::string key, const std::string& what,
+                            std::string fix) {
+  RowFinding& finding = warning(std::move(slug), row, std::move(key), row.subject() + ": " + what);
   finding.may_be_written = true;
   return finding.unhealthy(what, std::move(fix));
 }
 
-Finding& Report::missing(std::string slug, const Row& row, std::string key, std::string if_unknown,
-                         const std::string& problem, const std::string& fix) {
+RowFinding& Report::missing(std::string slug, const Row& row, std::string key, std::string if_unknown,
+                            const std::string& problem, const std::string& fix) {
   if (model.is_complete() && !problem.empty())
     return doubt(std::move(slug), row, std::move(key), row.subject() + ": " + problem)
         .unhealthy(problem, fix);
-  Finding& finding = warning(std::move(slug), row, std::move(key), std::move(if_unknown));
+  RowFinding& finding = warning(std::move(slug), row, std::move(key), std::move(if_unknown));
   if (!model.is_complete()) finding.verdict = Verdict::unknown;
   return finding;
 }

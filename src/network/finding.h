@@ -9,6 +9,7 @@
 
 #include "base/diag.h"
 #include "match/expression.h"
+#include "model/finding.h"
 #include "network/model.h"
 
 namespace kiln::network {
@@ -19,8 +20,9 @@ enum class Verdict {
   unknown  ///< it depends on rows or chassis that the rule was not given
 };
 
-/// `severity` is `error` if the row cannot work.
-struct Finding : Diag {
+/// A finding of a rule, with its rows. `severity` is `fail` if the row cannot work.
+struct RowFinding : Finding {
+  std::vector<Note> notes;
   const Row* row = nullptr;
   std::string key;             ///< at fault, such as "options.chassis"; "" for the whole row
   const Row* other = nullptr;  ///< the row that it conflicts with
@@ -31,17 +33,18 @@ struct Finding : Diag {
 
   /// Set if a deployment with this finding is unhealthy. It says what is wrong without naming the row.
   std::string problem;
-  std::string fix;
-  /// The missing part can be created only once this row exists.
+  std::string remedy;  ///< for `problem`, if it is not `fix`
+                       /// The missing part can be created only once this row exists.
   const Row* prerequisite = nullptr;
   /// A plan that introduces it is carried out all the same, because the fix lies outside the plan.
   bool may_be_written = false;
 
-  Finding& note(std::string text, const Row& at, const std::string& at_key = {});
-  Finding& advise(std::string text);
-  /// Without `how`, the fix is `help`.
-  Finding& unhealthy(std::string what, std::string how = {});
-  Finding& about(std::string text);
+  RowFinding& note(std::string text, const Row& at, const std::string& at_key = {});
+  RowFinding& advise(std::string text);
+
+  RowFinding& unhealthy(std::string what, std::string how = {});
+  RowFinding& about(std::string text);
+  Diag diag() const;
 };
 
 struct Chassis {
@@ -70,19 +73,19 @@ class Report {
 
   const Model& model;
   const Environment* environment;
-  std::deque<Finding> findings;
+  std::deque<RowFinding> findings;
   std::set<const Row*> without_duplicates;  ///< switches whose addresses need no second comparison
 
-  Finding& error(std::string slug, const Row& row, std::string key, std::string message);
-  Finding& doubt(std::string slug, const Row& row, std::string key, std::string message);
-  Finding& warning(std::string slug, const Row& row, std::string key, std::string message);
+  RowFinding& error(std::string slug, const Row& row, std::string key, std::string message);
+  RowFinding& doubt(std::string slug, const Row& row, std::string key, std::string message);
+  RowFinding& warning(std::string slug, const Row& row, std::string key, std::string message);
   /// Something outside the configuration keeps the row from working. That never stops a plan.
-  Finding& problem(std::string slug, const Row& row, std::string key, const std::string& what,
-                   std::string fix);
+  RowFinding& problem(std::string slug, const Row& row, std::string key, const std::string& what,
+                      std::string fix);
   /// Something is missing. If others may have it, this is a warning with the text `if_unknown`. Otherwise the
   /// row has `problem`. With an empty `problem` it is a warning in both cases.
-  Finding& missing(std::string slug, const Row& row, std::string key, std::string if_unknown,
-                   const std::string& problem, const std::string& fix = {});
+  RowFinding& missing(std::string slug, const Row& row, std::string key, std::string if_unknown,
+                      const std::string& problem, const std::string& fix = {});
   /// How to say that the model lacks a row: "is not in the configuration" or "does not exist".
   std::string is_absent() const;
   /// "; unless it exists in OVN, " for a configuration, and ", so " for a database.

@@ -115,7 +115,7 @@ TEST_P(HostSettingsTest, only_a_netmask_that_contradicts_the_subnet_is_reported)
     offer({{"netmask", mask}});
     Report report(network_.model(GetParam()));
     check_dhcp(report);
-    EXPECT_EQ(std::ranges::count(report.findings, "conflicting-netmask", &Finding::slug), count) << mask;
+    EXPECT_EQ(std::ranges::count(report.findings, "conflicting-netmask", &RowFinding::slug), count) << mask;
   }
 }
 

@@ -27,6 +27,8 @@ bool may_have_unmanaged_parts(const Model& model, const Row& router);
 // The single rules, in rules/.
 void check_acl_order(Report& report);
 void check_unmanaged_acls(Report& report);
+void check_next_hops(Report& report);
+void check_overrides(Report& report);
 void check_syntax(Report& report);
 void check_unused_rows(Report& report);
 void check_port_addresses(Report& report);

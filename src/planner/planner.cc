@@ -277,7 +277,7 @@ void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& fact
   plan.address_owners = address_owners(plan, desired);
   plan.readiness = resources::readiness(context);
   plan.release_notes = resources::release_notes(context);
-  for (Trouble& trouble : findings.troubles)
+  for (Finding& trouble : findings.troubles)
     if (!desired.options.scope.excludes(trouble.host) &&
         !desired.options.scope.excludes(trouble.resource.text()))
       plan.troubles.push_back(std::move(trouble));

@@ -40,7 +40,7 @@ void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& fact
 
 /// Findings that do not depend on the plan. They can be computed in parallel with it.
 struct Findings {
-  std::vector<Trouble> troubles;
+  std::vector<Finding> troubles;
   std::vector<Beside> beside;
   std::vector<std::string> unchecked;  ///< warnings
 };

@@ -10,7 +10,7 @@
 namespace kiln::render {
 namespace {
 
-using network::AuditFinding;
+using network::AuditedCause;
 
 constexpr std::size_t kMostFindingsShown = 10;
 constexpr std::size_t kMostRowsShown = 3;
@@ -21,14 +21,14 @@ std::string audited_row_text(const network::AuditedRow& row) {
          (row.holder.empty() ? "" : " of " + row.holder);
 }
 
-std::string audit_group_text(std::span<const AuditFinding> group, const Style& style, bool full) {
-  const AuditFinding& first = group.front();
+std::string audit_group_text(std::span<const AuditedCause> group, const Style& style, bool full) {
+  const AuditedCause& first = group.front();
   std::string text =
-      style.paint(first.severity == Severity::error ? Tone::bad : Tone::warn, to_string(first.severity)) +
+      style.paint(first.severity == Health::fail ? Tone::bad : Tone::warn, to_string(first.diag().severity)) +
       fmt::format(": {} [{}]\n", count_of(group.size(), "finding", "findings"), first.slug);
   const std::size_t shown = full ? group.size() : std::min(group.size(), kMostFindingsShown);
-  for (const AuditFinding& finding : group.first(shown)) {
-    text += "  " + visible_text(finding.message) + '\n';
+  for (const AuditedCause& finding : group.first(shown)) {
+    text += "  " + visible_text(finding.evidence) + '\n';
     const std::size_t rows = full ? finding.rows.size() : std::min(finding.rows.size(), kMostRowsShown);
     for (const network::AuditedRow& row : std::span(finding.rows).first(rows))
       text += "    " + style.paint(Tone::dim, visible_text(audited_row_text(row))) + '\n';
@@ -44,7 +44,7 @@ std::string audit_group_text(std::span<const AuditFinding> group, const Style& s
 std::string audit_text(const network::Audit& audit, const Style& style, bool full) {
   std::string text;
   for (auto first = audit.findings.begin(); first != audit.findings.end();) {
-    const auto end = std::find_if(first, audit.findings.end(), [&](const AuditFinding& finding) {
+    const auto end = std::find_if(first, audit.findings.end(), [&](const AuditedCause& finding) {
       return finding.slug != first->slug || finding.severity != first->severity;
     });
     text += audit_group_text({first, end}, style, full);
@@ -52,16 +52,16 @@ std::string audit_text(const network::Audit& audit, const Style& style, bool ful
   }
   return text +
          fmt::format("{}: {}, {} in {}{}\n", visible_text(audit.source),
-                     count_of(audit.count(Severity::error), "error", "errors"),
-                     count_of(audit.count(Severity::warning), "warning", "warnings"),
+                     count_of(audit.count(Health::fail), "error", "errors"),
+                     count_of(audit.count(Health::warn), "warning", "warnings"),
                      count_of(audit.rows, "row", "rows"),
                      audit.findings.empty() ? "" : "; `kiln explain SLUG` explains the names in brackets");
 }
 
 Diags audit_diags(const network::Audit& audit) {
   Diags diags;
-  for (const AuditFinding& finding : audit.findings) {
-    Diag diag{finding.severity, finding.slug, finding.message, {}, {}, {}};
+  for (const AuditedCause& finding : audit.findings) {
+    Diag diag = finding.diag();
     for (const network::AuditedRow& row : finding.rows) diag.notes.push_back({audited_row_text(row), {}});
     diags.add(std::move(diag));
   }

@@ -4,21 +4,21 @@
 
 namespace kiln::render {
 
+using Health;
 using nlohmann::json;
-using survey::Health;
 
 namespace {
 
-json finding_json(const survey::Finding& finding) {
-  return {{"verdict", to_string(finding.verdict)},
+json finding_json(const Finding& finding) {
+  return {{"verdict", to_string(finding.severity)},
           {"subject", finding.subject},
-          {"evidence", finding.evidence},
-          {"mend", finding.mend}};
+          {"evidence", finding.text()},
+          {"mend", finding.fix}};
 }
 
-json check_json(const survey::Examination& check) {
+json check_json(const doctor::Examination& check) {
   json findings = json::array();
-  for (const survey::Finding& finding : check.findings) findings.push_back(finding_json(finding));
+  for (const Finding& finding : check.findings) findings.push_back(finding_json(finding));
   const bool passed = check.verdict() == Health::pass;
   json result{{"check", check.check},
               {"verdict", to_string(check.verdict())},
@@ -31,9 +31,9 @@ json check_json(const survey::Examination& check) {
 
 }  // namespace
 
-json doctor_json(const survey::Checkup& checkup) {
+json doctor_json(const doctor::Checkup& checkup) {
   json checks = json::array();
-  for (const survey::Examination& check : checkup.checks) checks.push_back(check_json(check));
+  for (const doctor::Examination& check : checkup.checks) checks.push_back(check_json(check));
   return {{"format_version", "1.0"},
           {"cluster", checkup.cluster},
           {"verdict", to_string(checkup.verdict())},

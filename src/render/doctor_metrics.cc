@@ -11,21 +11,21 @@
 #include <vector>
 
 #include "base/seams.h"
+#include "doctor/doctor.h"
+#include "doctor/measurements.h"
 #include "render/gauges.h"
-#include "survey/doctor.h"
-#include "survey/measurements.h"
 
 namespace kiln::render {
 namespace {
 
-using survey::Measurements;
-using survey::NodeMeasurements;
+using doctor::Measurements;
+using doctor::NodeMeasurements;
 
-constexpr std::array<std::pair<survey::Health, const char*>, 4> kVerdictLabels{{
-    {survey::Health::pass, "pass"},
-    {survey::Health::warn, "warn"},
-    {survey::Health::unknown, "unknown"},
-    {survey::Health::fail, "fail"},
+constexpr std::array<std::pair<Health, const char*>, 4> kVerdictLabels{{
+    {Health::pass, "pass"},
+    {Health::warn, "warn"},
+    {Health::unknown, "unknown"},
+    {Health::fail, "fail"},
 }};
 
 Gauges run_gauges(const DoctorRun& run, const std::string& cluster, bool completed) {
@@ -39,31 +39,31 @@ Gauges run_gauges(const DoctorRun& run, const std::string& cluster, bool complet
   return gauges;
 }
 
-void add_check_gauges(const survey::Checkup& checkup, Gauges& gauges) {
-  std::vector<const survey::Examination*> checks;
+void add_check_gauges(const doctor::Checkup& checkup, Gauges& gauges) {
+  std::vector<const doctor::Examination*> checks;
   for (const auto* list : {&checkup.checks, &checkup.unlisted})
-    for (const survey::Examination& check : *list) checks.push_back(&check);
+    for (const doctor::Examination& check : *list) checks.push_back(&check);
   const auto is_outside_maintenance = [&](const std::string& subject) {
     const auto node = checkup.measurements.nodes.find(subject);
     return node == checkup.measurements.nodes.end() || !node->second.in_maintenance;
   };
   gauges.begin("check_verdict", "1 for the verdict of the check, 0 for the other verdicts.");
-  for (const survey::Examination* check : checks)
+  for (const doctor::Examination* check : checks)
     for (const auto& [verdict, label] : kVerdictLabels)
       gauges.add_flag(check->verdict() == verdict, {{"check", check->check}, {"verdict", label}});
   gauges.begin("check_findings",
                "Number of findings of the check, except those about a node in maintenance.");
-  for (const survey::Examination* check : checks)
+  for (const doctor::Examination* check : checks)
     for (const auto& verdict : kVerdictLabels) {
-      const auto counts = [&](const survey::Finding& finding) {
-        return finding.verdict == verdict.first && is_outside_maintenance(finding.subject);
+      const auto counts = [&](const Finding& finding) {
+        return finding.severity == verdict.first && is_outside_maintenance(finding.subject);
       };
-      if (verdict.first != survey::Health::pass)
+      if (verdict.first != Health::pass)
         gauges.add(std::ranges::count_if(check->findings, counts),
                    {{"check", check->check}, {"verdict", verdict.second}});
     }
   gauges.begin("check_skipped_nodes", "Number of nodes that the verdict of the check does not cover.");
-  for (const survey::Examination* check : checks)
+  for (const doctor::Examination* check : checks)
     gauges.add(std::ssize(check->unseen), {{"check", check->check}});
 }
 
@@ -75,14 +75,14 @@ void add_for_each_node(const Measurements& all, Field NodeMeasurements::* field,
 }
 
 template <typename Field>
-void add_for_each_member(const Measurements& all, Field survey::MemberMeasurements::* field, Gauges& gauges) {
+void add_for_each_member(const Measurements& all, Field doctor::MemberMeasurements::* field, Gauges& gauges) {
   for (const auto& [name, database] : all.databases)
     for (const auto& [node, member] : database.members)
       if (const std::optional<std::int64_t> value = member.*field)
         gauges.add(*value, {{"database", name}, {"node", node}});
 }
 
-void add_for_each_state(const survey::StateCounts& counts, Gauges& gauges) {
+void add_for_each_state(const doctor::StateCounts& counts, Gauges& gauges) {
   for (const auto& [state, count] : counts) gauges.add(count, {{"state", state}});
 }
 
@@ -105,11 +105,11 @@ void add_database_gauges(const Measurements& all, Gauges& gauges) {
   for (const auto& [name, database] : all.databases)
     if (database.term) gauges.add(*database.term, {{"database", name}});
   gauges.begin("raft_member_up", "1 if the member is reachable and serves its database.");
-  add_for_each_member(all, &survey::MemberMeasurements::up, gauges);
+  add_for_each_member(all, &doctor::MemberMeasurements::up, gauges);
   gauges.begin("raft_leader", "1 if the member is the leader.");
-  add_for_each_member(all, &survey::MemberMeasurements::leader, gauges);
+  add_for_each_member(all, &doctor::MemberMeasurements::leader, gauges);
   gauges.begin("raft_lag_entries", "Number of log entries by which the member lags behind the leader.");
-  add_for_each_member(all, &survey::MemberMeasurements::lag, gauges);
+  add_for_each_member(all, &doctor::MemberMeasurements::lag, gauges);
 }
 
 void add_daemon_gauges(const Measurements& all, Gauges& gauges) {
@@ -151,7 +151,7 @@ void add_network_gauges(const Measurements& all, Gauges& gauges) {
 
 }  // namespace
 
-std::string doctor_metrics(const DoctorRun& run, const survey::Checkup& checkup) {
+std::string doctor_metrics(const DoctorRun& run, const doctor::Checkup& checkup) {
   Gauges gauges = run_gauges(run, checkup.cluster, true);
   add_check_gauges(checkup, gauges);
   add_node_gauges(checkup.measurements, gauges);

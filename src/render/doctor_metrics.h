@@ -3,7 +3,7 @@
 #include <string>
 
 #include "base/seams.h"
-#include "survey/doctor.h"
+#include "doctor/doctor.h"
 
 /// The result of `kiln doctor` for Prometheus. All names start with `kiln_doctor_`, and all samples name the
 /// configuration file. The files of several deployments and of `kiln watch` can therefore share a directory.
@@ -16,7 +16,7 @@ struct DoctorRun {
   TimePoint ended;
 };
 
-std::string doctor_metrics(const DoctorRun& run, const survey::Checkup& checkup);
+std::string doctor_metrics(const DoctorRun& run, const doctor::Checkup& checkup);
 /// For a run that ended before its checks, for example with an invalid configuration.
 std::string incomplete_doctor_metrics(const DoctorRun& run);
 

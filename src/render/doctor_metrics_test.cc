@@ -5,17 +5,17 @@
 #include <algorithm>
 #include <string>
 
+#include "doctor/doctor.h"
 #include "render/gauges.h"
-#include "survey/doctor.h"
 
 namespace kiln::render::doctor_metrics_test {
 namespace {
 
-std::string metrics_of(const survey::Checkup& checkup) {
+std::string metrics_of(const doctor::Checkup& checkup) {
   return doctor_metrics({.config = "/k.toml", .started = {}, .ended = {}}, checkup);
 }
 
-survey::Checkup checkup_with(const std::string& check) {
+doctor::Checkup checkup_with(const std::string& check) {
   return {.cluster = "edge", .checks = {{.check = check, .passed = "", .findings = {}}}};
 }
 
@@ -35,7 +35,7 @@ kiln_x{config="a\"b\\c",node="line\\nnext \\xff é"} 1
 }
 
 TEST(DoctorMetrics, an_unlisted_check_has_a_verdict) {
-  survey::Checkup checkup = checkup_with("hosts");
+  doctor::Checkup checkup = checkup_with("hosts");
   checkup.unlisted = checkup_with("overrides").checks;
   EXPECT_TRUE(metrics_of(checkup).contains(sample("check_verdict", R"(check="hosts",verdict="pass")", 1)));
   EXPECT_TRUE(
@@ -43,7 +43,7 @@ TEST(DoctorMetrics, an_unlisted_check_has_a_verdict) {
 }
 
 TEST(DoctorMetrics, a_node_in_maintenance_counts_for_the_verdict_but_not_as_a_finding) {
-  survey::Checkup checkup = checkup_with("hosts");
+  doctor::Checkup checkup = checkup_with("hosts");
   checkup.checks.back().unknown("n1", "no route to host");
   checkup.checks.back().unknown("n2", "no route to host");
   checkup.measurements.nodes["n1"].in_maintenance = true;
@@ -55,7 +55,7 @@ TEST(DoctorMetrics, a_node_in_maintenance_counts_for_the_verdict_but_not_as_a_fi
 }
 
 TEST(DoctorMetrics, findings_about_ports_add_no_series) {
-  survey::Checkup checkup = checkup_with("works");
+  doctor::Checkup checkup = checkup_with("works");
   const auto lines = std::ranges::count(metrics_of(checkup), '\n');
   for (int port = 0; port < 800; ++port) checkup.checks.back().fail("port" + std::to_string(port), "", "");
   EXPECT_EQ(std::ranges::count(metrics_of(checkup), '\n'), lines);
@@ -63,7 +63,7 @@ TEST(DoctorMetrics, findings_about_ports_add_no_series) {
 }
 
 TEST(DoctorMetrics, an_unknown_figure_has_no_sample) {
-  survey::Checkup checkup = checkup_with("hosts");
+  doctor::Checkup checkup = checkup_with("hosts");
   checkup.measurements.nodes["n1"].reachable = false;
   EXPECT_TRUE(metrics_of(checkup).contains(sample("node_up", R"(node="n1")", 0)));
   EXPECT_FALSE(metrics_of(checkup).contains("_lag{"));

@@ -5,13 +5,13 @@
 #include <nlohmann/json.hpp>
 
 #include "base/source_path_for_test.h"
+#include "doctor/checks.h"
 #include "render/doctor_json.h"
 #include "render/doctor_text.h"
 #include "render/golden_for_test.h"
 #include "render/json_text.h"
 #include "render/samples_for_test.h"
 #include "render/schema_for_test.h"
-#include "survey/doctor_parts.h"
 
 namespace kiln::render::doctor_test {
 namespace {
@@ -32,15 +32,15 @@ TEST(DoctorText, troubled) {
 }
 
 TEST(DoctorText, shows_no_escapes_of_hosts) {
-  survey::Checkup checkup = samples::troubled_checkup();
-  for (survey::Examination& check : checkup.checks)
-    for (survey::Finding& finding : check.findings) finding.subject = finding.evidence = "\x1b[2J\n";
+  doctor::Checkup checkup = samples::troubled_checkup();
+  for (doctor::Examination& check : checkup.checks)
+    for (Finding& finding : check.findings) finding.subject = finding.evidence = "\x1b[2J\n";
   const std::string text = doctor_text(checkup, {false, true, 80});
   EXPECT_EQ(text.find('\x1b'), std::string::npos) << text;
 }
 
 TEST(DoctorNote, is_shown_without_changing_the_verdict) {
-  const survey::Checkup checkup{
+  const doctor::Checkup checkup{
       "edge", {{.check = "plan", .passed = "fine", .findings = {}, .notes = {"waiting: n2\x1b"}}}};
   const std::string text = doctor_text(checkup, {false, true, 80});
   EXPECT_TRUE(text.starts_with("NOTE     waiting: n2")) << text;
@@ -58,7 +58,7 @@ TEST(DoctorJson, troubled) {
 TEST(DoctorGuide, tells_of_every_check) {
   std::ifstream file(source_directory() + "/docs/reference/doctor.md");
   const std::string page(std::istreambuf_iterator<char>(file), {});
-  for (const survey::DoctorCheck& check : survey::doctor_checks())
+  for (const doctor::DoctorCheck& check : doctor::doctor_checks())
     EXPECT_NE(page.find("\n| `" + std::string(check.slug) + "` |"), std::string::npos) << check.slug;
 }
 

@@ -13,9 +13,9 @@
 namespace kiln::render {
 namespace {
 
-using survey::Examination;
-using survey::Finding;
-using survey::Health;
+using Finding;
+using Health;
+using doctor::Examination;
 
 constexpr std::size_t kVerdictWidth = 9;  ///< "UNKNOWN" and two spaces
 
@@ -48,7 +48,7 @@ std::vector<Block> blocks_of(const std::vector<Examination>& checks, Health heal
   std::vector<Block> blocks;
   for (const Examination& check : checks)
     for (const Finding& finding : check.findings) {
-      if (finding.verdict != health) continue;
+      if (finding.severity != health) continue;
       const auto same = std::ranges::find(blocks, finding.evidence,
                                           [](const Block& block) { return block.finding->evidence; });
       if (same != blocks.end() && health == Health::unknown) {
@@ -64,10 +64,10 @@ std::vector<Block> blocks_of(const std::vector<Examination>& checks, Health heal
 std::string block_text(const Block& block, const Style& style) {
   const Finding& finding = *block.finding;
   const std::string indent(kVerdictWidth, ' ');
-  return style.paint(tone_of_health(finding.verdict), pad(to_string(finding.verdict), kVerdictWidth)) +
+  return style.paint(tone_of_health(finding.severity), pad(to_string(finding.severity), kVerdictWidth)) +
          style.paint(Tone::strong, one_line(hosts_in_short(block.subjects))) + '\n' +
-         hanging(indent, one_line(finding.evidence), style) +
-         hanging(indent + "fix: ", one_line(finding.mend), style) +
+         hanging(indent, one_line(finding.text()), style) +
+         hanging(indent + "fix: ", one_line(finding.fix), style) +
          hanging(indent + (block.checks.size() == 1 ? "check: " : "not checked: "), join(block.checks, ", "),
                  style, Tone::dim) +
          '\n';
@@ -110,7 +110,7 @@ std::string numbers(const std::vector<Examination>& checks) {
 
 }  // namespace
 
-std::string doctor_text(const survey::Checkup& checkup, const Style& style, bool summary) {
+std::string doctor_text(const doctor::Checkup& checkup, const Style& style, bool summary) {
   const std::string verdict =
       style.paint(tone_of_health(checkup.verdict()), checkup.cluster + ": " + numbers(checkup.checks)) + '\n';
   if (summary) return fleet_doctor_text(checkup, style) + verdict;

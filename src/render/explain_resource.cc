@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "base/text.h"
-#include "model/trouble.h"
+#include "model/finding.h"
 #include "render/line.h"
 #include "render/plan_graph.h"
 #include "render/plan_words.h"
@@ -50,10 +50,10 @@ bool is_step_of(const Step& step, const ResourceId& id) {
 
 std::string resource_explained(const Plan& plan, const ResourceId& id) {
   std::string problems;
-  for (const Trouble& trouble : plan.troubles)
+  for (const Finding& trouble : plan.troubles)
     if (trouble.resource == id)
-      problems +=
-          labelled_line("problem", trouble.host + ": " + trouble.seen) + labelled_line("fix", trouble.mend);
+      problems += labelled_line("problem", trouble.host + ": " + trouble.evidence) +
+                  labelled_line("fix", trouble.fix);
   const auto change = std::ranges::find(plan.changes, id, &Change::id);
   if (change == plan.changes.end()) {
     const bool has_steps =
@@ -83,7 +83,7 @@ std::vector<std::string> similar_ids(const Plan& plan, const std::string& id) {
   constexpr std::size_t kMostSuggested = 10;
   std::vector<std::string> known;
   for (const Change& change : plan.changes) known.push_back(change.id.text());
-  for (const Trouble& trouble : plan.troubles) known.push_back(trouble.resource.text());
+  for (const Finding& trouble : plan.troubles) known.push_back(trouble.resource.text());
   for (const Step& step : plan.steps) known.push_back(step.id);
   std::vector<std::string> similar;
   const auto add = [&](const std::string& candidate) {

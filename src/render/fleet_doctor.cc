@@ -6,12 +6,12 @@
 #include <vector>
 
 #include "base/text.h"
+#include "doctor/doctor.h"
 #include "model/id.h"
 #include "render/line.h"
 #include "render/name_ranges.h"
 #include "render/problem_list.h"
 #include "render/style.h"
-#include "survey/doctor.h"
 
 namespace kiln::render {
 namespace {
@@ -21,22 +21,22 @@ std::string verdict_label(const char* verdict) {
   return pad(verdict, kWidth);
 }
 
-ProblemList findings_of_fleet(const survey::Checkup& checkup) {
-  using survey::Health;
+ProblemList findings_of_fleet(const doctor::Checkup& checkup) {
+  using Health;
   ProblemList list;
   for (const Health health : {Health::fail, Health::unknown, Health::warn})
-    for (const survey::Examination& check : checkup.checks)
-      for (const survey::Finding& finding : check.findings) {
-        if (finding.verdict != health) continue;
+    for (const doctor::Examination& check : checkup.checks)
+      for (const Finding& finding : check.findings) {
+        if (finding.severity != health) continue;
         // One cause often stops several checks. Without the check's name, their findings are merged.
         list.add({.label = verdict_label(to_string(health)),
                   .tone = health == Health::warn ? Tone::warn : Tone::bad,
                   .topic = check.check,
                   .subject = finding.subject,
-                  .text = finding.evidence + (health == Health::unknown ? "" : " [" + check.check + ']'),
-                  .fix = finding.mend});
+                  .text = finding.text() + (health == Health::unknown ? "" : " [" + check.check + ']'),
+                  .fix = finding.fix});
       }
-  for (const survey::Examination& check : checkup.checks)
+  for (const doctor::Examination& check : checkup.checks)
     for (const std::string& note : check.notes)
       list.add({.label = verdict_label("NOTE"),
                 .tone = Tone::plain,
@@ -48,13 +48,13 @@ ProblemList findings_of_fleet(const survey::Checkup& checkup) {
 
 }  // namespace
 
-std::string fleet_doctor_text(const survey::Checkup& checkup, const Style& style) {
+std::string fleet_doctor_text(const doctor::Checkup& checkup, const Style& style) {
   std::string text = findings_of_fleet(checkup).text(style);
   if (!text.empty()) text += '\n';
   std::vector<std::string> passed;
   std::set<HostName> unseen;
-  for (const survey::Examination& check : checkup.checks) {
-    if (check.verdict() != survey::Health::pass) continue;
+  for (const doctor::Examination& check : checkup.checks) {
+    if (check.verdict() != Health::pass) continue;
     passed.push_back(check.check);
     unseen.insert(check.unseen.begin(), check.unseen.end());
   }

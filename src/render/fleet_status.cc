@@ -14,9 +14,9 @@
 #include "base/diag.h"
 #include "base/text.h"
 #include "engine/observation/pending.h"
+#include "model/finding.h"
 #include "model/id.h"
 #include "model/readiness.h"
-#include "model/trouble.h"
 #include "render/certificates.h"
 #include "render/line.h"
 #include "render/plan_words.h"
@@ -86,7 +86,7 @@ class FleetProblems {
       if (!database.problem.empty() || database.leader.empty())
         problem("databases", database.name, database.problem.empty() ? "no leader" : database.problem);
       for (const survey::MemberStatus& member : database.members)
-        if (!survey::is_healthy(member))
+        if (!member.works)
           problem("databases", member.node,
                   fmt::format("member of {} has role {}, status {}", database.name, or_dash(member.role),
                               or_dash(member.status)));
@@ -94,9 +94,9 @@ class FleetProblems {
   }
 
   void add_health() {
-    for (const Trouble& trouble : status_.troubles)
+    for (const Finding& trouble : status_.troubles)
       problem("health", trouble.resource.name == trouble.host ? trouble.host : trouble.resource.text(),
-              trouble.seen + place_suffix(trouble.place), trouble.mend);
+              trouble.text(), trouble.fix);
     for (const survey::ChassisStatus& chassis : status_.chassis)
       if (chassis.node.empty() && !chassis.external)
         problem("chassis", chassis.name, "the chassis matches no configured node", "run `kiln doctor`");
@@ -144,8 +144,8 @@ class FleetProblems {
     for (const survey::VipStatus& vip : status_.networks.vips)
       for (const auto& [backend, health] : vip.health)
         if (health == "offline") warning("load balancers", backend, "backend of " + vip.vip + " is offline");
-    for (const Trouble& one : status_.networks.warnings)
-      warning("guests and VIPs", one.resource.text(), one.seen + place_suffix(one.place), one.mend);
+    for (const Finding& one : status_.networks.warnings)
+      warning("guests and VIPs", one.resource.text(), one.text(), one.fix);
     for (const std::string& unchecked : status_.networks.unchecked) warning("networks", "", unchecked);
     if (!status_.older_commit.empty()) warning("commits", "", status_.older_commit);
     if (!status_.newer_commit.empty())

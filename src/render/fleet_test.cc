@@ -12,6 +12,7 @@
 
 #include "base/seams.h"
 #include "base/text.h"
+#include "doctor/doctor.h"
 #include "model/event.h"
 #include "model/plan.h"
 #include "render/doctor_text.h"
@@ -22,7 +23,6 @@
 #include "render/status_json.h"
 #include "render/status_text.h"
 #include "render/style.h"
-#include "survey/doctor.h"
 #include "survey/status.h"
 
 namespace kiln::render::fleet_test {
@@ -135,10 +135,10 @@ TEST(FleetStatus, is_complete_with_verbose_in_json_and_for_twelve_nodes) {
 }
 
 TEST(FleetDoctor, shows_the_worst_findings_and_counts_the_rest) {
-  survey::Checkup checkup = samples::healthy_checkup();
+  doctor::Checkup checkup = samples::healthy_checkup();
   expect_golden("cli/doctor/fleet.txt", doctor_text(checkup, kScreen, true));
   checkup.checks[0].unseen = {"n7", "n8", "n9"};
-  survey::Examination hosts{.check = "hosts", .passed = "", .findings = {}};
+  doctor::Examination hosts{.check = "hosts", .passed = "", .findings = {}};
   for (std::size_t i = 7; i <= 9; ++i) hosts.unknown(node(i), "no route to host");
   for (std::size_t i = 10; i < 300; ++i) {
     checkup.checks[3].warn(node(i), "ovn-controller expires in " + std::to_string(i) + " hours",

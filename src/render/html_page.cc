@@ -105,10 +105,10 @@ void HtmlProblems::warning(const char* label, const std::string& text) {
   if (!text.empty()) warnings_ += labelled_item("warn", label, text);
 }
 
-void HtmlProblems::add(const std::vector<Trouble>& troubles) {
-  for (const Trouble& trouble : troubles)
+void HtmlProblems::add(const std::vector<Finding>& troubles) {
+  for (const Finding& trouble : troubles)
     problems_ += element("li", toned("bad", "problem:") + ' ' + message_html(to_text(trouble)) +
-                                   (trouble.mend.empty() ? "" : "<br>fix: " + message_html(trouble.mend)));
+                                   (trouble.fix.empty() ? "" : "<br>fix: " + message_html(trouble.fix)));
 }
 
 std::string HtmlProblems::html() const {

@@ -4,9 +4,9 @@
 #include <string_view>
 #include <vector>
 
+#include "model/finding.h"
 #include "model/id.h"
 #include "model/state.h"
-#include "model/trouble.h"
 #include "survey/status.h"
 
 /// The parts that the pages of html.h share. Every function returns HTML.
@@ -68,7 +68,7 @@ class HtmlProblems {
   void problem(const std::string& text);
   /// Adds nothing if `text` is empty.
   void warning(const char* label, const std::string& text);
-  void add(const std::vector<Trouble>& troubles);
+  void add(const std::vector<Finding>& troubles);
   /// Returns "" if nothing was added.
   std::string html() const;
 

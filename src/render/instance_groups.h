@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "model/trouble.h"
+#include "model/finding.h"
 
 /// Finds the changes that are equal apart from their instance, such as a tenant. Text, Markdown and HTML all
 /// group by this.

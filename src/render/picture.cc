@@ -64,7 +64,8 @@ class Painter {
       peer.lines.push_back(bgp.session.state);
       if (bgp.asn != 0 && !bgp.session.is_established()) peer.is_unwell = true;
     }
-    for (const Trouble& trouble : status.troubles) add_problem(trouble);
+    for (const Finding& finding : status.findings)
+      if (finding.severity == Health::fail) add_problem(finding);
     if (status.facts) add_unmanaged(network::Model(resources::northbound_rows(*status.facts), &desired_));
   }
 
@@ -173,7 +174,7 @@ class Painter {
     return part_of_.contains(key) ? part_of_.at(key) : key;
   }
 
-  void add_problem(const Trouble& trouble) {
+  void add_problem(const Finding& trouble) {
     if (desired_.nodes.contains(trouble.host)) unwell(trouble.host, "has problems");
     if (const RowKind* kind = row_kind_of(trouble.resource))
       for (const Picture::Key& key : boxes_of(*kind, trouble.resource))

@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "base/diag.h"
+#include "model/finding.h"
 #include "model/id.h"
 #include "model/plan.h"
 #include "model/state.h"
-#include "model/trouble.h"
 #include "render/style.h"
 
 /// The access changes of a plan, for people. No value or name in them is ever shortened.

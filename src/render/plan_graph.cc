@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "model/trouble.h"
+#include "model/finding.h"
 #include "render/line.h"
 #include "render/plan_words.h"
 

@@ -22,11 +22,11 @@ json gate_json(const Gate& gate) {
   return condition;
 }
 
-json trouble_json(const Trouble& trouble) {
+json trouble_json(const Finding& trouble) {
   json object{{"resource", trouble.resource.text()},
               {"host", trouble.host},
-              {"seen", trouble.seen},
-              {"mend", trouble.mend}};
+              {"seen", trouble.evidence},
+              {"mend", trouble.fix}};
   if (trouble.place.known()) object["span"] = to_json(trouble.place);
   return object;
 }
@@ -71,9 +71,9 @@ json beside_json(const std::vector<Beside>& beside) {
   return list;
 }
 
-json troubles_json(const std::vector<Trouble>& troubles) {
+json troubles_json(const std::vector<Finding>& troubles) {
   json list = json::array();
-  for (const Trouble& trouble : troubles) list.push_back(trouble_json(trouble));
+  for (const Finding& trouble : troubles) list.push_back(trouble_json(trouble));
   return list;
 }
 

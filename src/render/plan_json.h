@@ -19,7 +19,7 @@ nlohmann::json to_json(const Step& step);
 
 /// [{"resource", "host", "seen", "mend"}, …]
 nlohmann::json beside_json(const std::vector<Beside>& beside);
-nlohmann::json troubles_json(const std::vector<Trouble>& troubles);
+nlohmann::json troubles_json(const std::vector<Finding>& troubles);
 
 /// {"type": "write-file", "text": describe(action), …} with everything that the action is.
 nlohmann::json to_json(const Action& action);

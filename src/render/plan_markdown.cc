@@ -149,8 +149,8 @@ std::string plan_markdown(const Plan& plan, const Answers& answers, std::size_t 
   add_access(plan, AccessChange::Effect::opens,
              comment.room() - std::min(broken_checks.size(), comment.room() / 2), comment);
   if (!broken_checks.empty()) comment.add(broken_checks);
-  for (const Trouble& trouble : plan.troubles)
-    comment.add("- **health problem:** " + plain(to_text(trouble)) + ". Fix: " + plain(trouble.mend) + '\n');
+  for (const Finding& trouble : plan.troubles)
+    comment.add("- **health problem:** " + plain(to_text(trouble)) + ". Fix: " + plain(trouble.fix) + '\n');
   for (const std::string& warning : plan.warnings) comment.add("- **warning:** " + plain(warning) + '\n');
   if (!plan.troubles.empty() || !plan.warnings.empty()) comment.add("\n");
   add_risks(plan, answers, comment);

@@ -164,12 +164,12 @@ std::string access_section(const Plan& plan, AccessChange::Effect effect, const 
 
 }  // namespace
 
-std::string troubles_text(const std::vector<Trouble>& troubles, const Style& style) {
+std::string troubles_text(const std::vector<Finding>& troubles, const Style& style) {
   if (troubles.empty()) return {};
   std::string text = style.paint(Tone::bad, "Health problems (configured, but not working):") + '\n';
-  for (const Trouble& trouble : troubles) {
+  for (const Finding& trouble : troubles) {
     text += hanging("  ! ", one_line(to_text(trouble)), style, Tone::bad);
-    text += hanging("      fix: ", one_line(trouble.mend), style);
+    text += hanging("      fix: ", one_line(trouble.fix), style);
   }
   return text + '\n';
 }

@@ -17,7 +17,7 @@ std::string plan_text(const Plan& plan, const Answers& answers, const Style& sty
                       bool full = false);
 
 /// What is as the file has it and does not work, each with what would mend it; "" if there is nothing.
-std::string troubles_text(const std::vector<Trouble>& troubles, const Style& style);
+std::string troubles_text(const std::vector<Finding>& troubles, const Style& style);
 
 /// "unmanaged: 2 ACLs, 1 logical switch": what others have, counted; then what they have set on kiln's
 /// own, or all of it. "" if there is nothing.

@@ -224,7 +224,7 @@ std::string last_sentence(const Report& report) {
 }
 
 std::string report_text(const Report& report, const Style& style, bool verbose,
-                        const std::vector<Trouble>& told) {
+                        const std::vector<Finding>& told) {
   std::string steps;
   for (const StepReport& step : report.steps) {
     const bool shown = step.status == StepStatus::failed || step.status == StepStatus::skipped;

@@ -13,7 +13,7 @@ namespace kiln::render {
 /// checks, and as the last sentence the state that things are in now. `verbose` lists every step. Troubles
 /// that were `told` just before are not shown again.
 std::string report_text(const Report& report, const Style& style, bool verbose,
-                        const std::vector<Trouble>& told = {});
+                        const std::vector<Finding>& told = {});
 
 /// The figures of a run. `kiln apply` and `kiln history` show them in the same words.
 struct RunCounts {

@@ -1,10 +1,10 @@
 #pragma once
 
+#include "doctor/doctor.h"
 #include "model/event.h"
 #include "model/plan.h"
 #include "render/history_text.h"
 #include "render/plan_summary.h"
-#include "survey/doctor.h"
 #include "survey/status.h"
 
 /// Hand-made values for the tests of render/ and cli/.
@@ -34,8 +34,8 @@ History damaged_history();
 survey::Status healthy_status();
 survey::Status troubled_status();
 
-survey::Checkup healthy_checkup();
+doctor::Checkup healthy_checkup();
 /// A host that does not answer, and something of each verdict.
-survey::Checkup troubled_checkup();
+doctor::Checkup troubled_checkup();
 
 }  // namespace kiln::render::samples

@@ -70,7 +70,7 @@ survey::Status troubled_status() {
   return status;
 }
 
-survey::Checkup healthy_checkup() {
+doctor::Checkup healthy_checkup() {
   return {"edge",
           {{"quorum", "OVN_Northbound: 3 members, leader n1; OVN_Southbound: 3 members, leader n2", {}},
            {"stale-chassis", "all 4 chassis are configured nodes", {}},
@@ -78,8 +78,8 @@ survey::Checkup healthy_checkup() {
            {"certificates", "the next certificate expires in 364 days", {}}}};
 }
 
-survey::Checkup troubled_checkup() {
-  survey::Checkup checkup = healthy_checkup();
+doctor::Checkup troubled_checkup() {
+  doctor::Checkup checkup = healthy_checkup();
   const std::string silent = "connection to 192.0.2.13 port 22 timed out after 20 s";
   checkup.checks[0].unseen = {"n3"};
   checkup.checks[1].warn(

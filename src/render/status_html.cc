@@ -49,7 +49,7 @@ std::string status_problems_html(const survey::Status& status) {
     else if (database.leader.empty())
       list.problem(database.name + " has no leader");
     for (const survey::MemberStatus& member : database.members)
-      if (!survey::is_healthy(member) && !is_unreachable(member.node))
+      if (!member.works && !is_unreachable(member.node))
         list.problem(fmt::format("{} on {} is unhealthy: {}", database.name, member.node,
                                  member.status.empty() ? member.role : member.role + ", " + member.status));
   }
@@ -63,8 +63,8 @@ std::string status_problems_html(const survey::Status& status) {
   list.add(status.troubles);
   for (const std::string& error : status.pending.errors) list.problem(error);
   for (const std::string& pause : status.pauses) list.warning("warning:", pause);
-  for (const Trouble& warning : status.networks.warnings)
-    list.warning("warning:", warning.seen + place_suffix(warning.place) + "; fix: " + warning.mend);
+  for (const Finding& warning : status.networks.warnings)
+    list.warning("warning:", warning.text() + "; fix: " + warning.fix);
   for (const std::string& unchecked : status.networks.unchecked) list.warning("unknown:", unchecked);
   list.warning("warning:", status.older_commit);
   list.warning("unknown:", engine::unknown_in_short(status.pending));
@@ -105,7 +105,7 @@ void add_status(const survey::Status& status, Page& page) {
     for (const survey::MemberStatus& member : database.members)
       rows += table_row({database.name, member.node, member.role, member.schema_version,
                          member.lag ? std::to_string(*member.lag) : "unknown"},
-                        survey::is_healthy(member));
+                        member.works);
   }
   page.add("Databases", html_table({"database", "node", "role", "schema", "lag"}, std::exchange(rows, {})));
   for (const survey::ChassisStatus& chassis : status.chassis)

@@ -112,6 +112,19 @@ json down_port_json(const survey::DownPort& port) {
       {"name", port.name}, {"workload", port.workload}, {"node", port.node}, {"span", to_json(port.place)}};
 }
 
+/// The tables and `pending` have the other findings. The evidence names a subject that no other field does.
+std::vector<Finding> of_checks(const survey::Status& status, Health severity) {
+  std::vector<Finding> found;
+  for (Finding one : status.findings) {
+    if (one.severity != severity || one.resource.kind.empty()) continue;
+    const bool is_anonymous =
+        severity == Health::unknown || (one.resource.kind == kDeploymentKind && one.host == kCluster);
+    if (is_anonymous && !one.subject.starts_with(kDeploymentKind)) one.evidence.insert(0, one.subject + ": ");
+    found.push_back(std::move(one));
+  }
+  return found;
+}
+
 }  // namespace
 
 json status_json(const survey::Status& status) {
@@ -131,9 +144,10 @@ json status_json(const survey::Status& status) {
           {"routers", list_of(status.networks.routers, router_json)},
           {"vips", list_of(status.networks.vips, vip_json)},
           {"down_ports", list_of(status.networks.down_ports, down_port_json)},
-          {"unchecked", status.networks.unchecked},
-          {"warnings", troubles_json(status.networks.warnings)},
-          {"troubles", troubles_json(status.troubles)},
+          {"unchecked",
+           list_of(of_checks(status, Health::unknown), [](const Finding& one) { return one.evidence; })},
+          {"warnings", troubles_json(of_checks(status, Health::warn))},
+          {"troubles", troubles_json(of_checks(status, Health::fail))},
           {"beside", beside_json(status.beside)},
           {"pending",
            {{"changes", status.pending.changes},

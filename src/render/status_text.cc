@@ -182,9 +182,9 @@ std::string networks_text(const survey::NetworkStatus& networks, const Style& st
     }
     text += section(one.heading, table, {}, style);
   }
-  for (const Trouble& warning : networks.warnings)
-    text += hanging("warning: ", one_line(warning.seen + place_suffix(warning.place)), style, Tone::warn) +
-            hanging("    fix: ", one_line(warning.mend), style) + '\n';
+  for (const Finding& warning : networks.warnings)
+    text += hanging("warning: ", one_line(warning.text()), style, Tone::warn) +
+            hanging("    fix: ", one_line(warning.fix), style) + '\n';
   for (const std::string& unchecked : networks.unchecked)
     text += hanging("warning: ", one_line(unchecked), style, Tone::warn) + '\n';
   return text;

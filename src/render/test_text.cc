@@ -9,7 +9,7 @@
 
 #include "base/text.h"
 #include "checks/probes/probe.h"
-#include "model/trouble.h"
+#include "model/finding.h"
 #include "render/line.h"
 #include "render/reachability.h"
 

@@ -56,7 +56,7 @@ std::string watched_text(const engine::Watched& watched, const Style& style) {
   add("applied: ", watched.applied, std::identity());
   if (watched.left) add("not applied: ", left_lines(*watched.left), std::identity());
   add("health problem: ", watched.troubles,
-      [](const Trouble& trouble) { return to_text(trouble) + "; fix: " + trouble.mend; });
+      [](const Finding& trouble) { return to_text(trouble) + "; fix: " + trouble.fix; });
   add("note: ", watched.notes, std::identity());
   add("error: ", watched.errors, std::identity());
   return text + fmt::format("{}: {}{}{}\n", watched.cluster, watched.result(),

@@ -191,10 +191,10 @@ Steps Bench::try_plan(const ResourceId& id) {
   return steps;
 }
 
-std::string lines_of(const std::vector<Trouble>& troubles) {
+std::string lines_of(const std::vector<Finding>& troubles) {
   std::string text;
-  for (const Trouble& trouble : troubles) {
-    EXPECT_FALSE(trouble.mend.empty());
+  for (const Finding& trouble : troubles) {
+    EXPECT_FALSE(trouble.fix.empty());
     text += to_text(trouble) + '\n';
   }
   return text;

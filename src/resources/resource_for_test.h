@@ -7,8 +7,8 @@
 
 #include "base/assert.h"
 #include "catalog/rows_for_test.h"
+#include "model/finding.h"
 #include "model/run_input.h"
-#include "model/trouble.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
 #include "resources/operation_text_for_test.h"
@@ -112,6 +112,6 @@ class Bench {
 Bench chassis_of_others(const std::string& authority_pem, const ResourceId& lacks);
 
 /// A line each; that each says what would mend it is checked.
-std::string lines_of(const std::vector<Trouble>& troubles);
+std::string lines_of(const std::vector<Finding>& troubles);
 
 }  // namespace kiln::resources

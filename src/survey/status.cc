@@ -5,7 +5,8 @@
 
 #include "base/address.h"
 #include "catalog/catalog.h"
-#include "engine/checking/check_record.h"
+#include "doctor/external.h"
+#include "doctor/trials/ipsec.h"
 #include "engine/observation/addresses.h"
 #include "engine/observation/defaults.h"
 #include "engine/observation/former_nodes.h"
@@ -13,56 +14,18 @@
 #include "health/beside.h"
 #include "health/live_network.h"
 #include "health/live_vips.h"
-#include "health/works.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/readiness.h"
 #include "resources/context.h"
 #include "resources/nb/deployment.h"
-#include "survey/external.h"
 #include "survey/provider_rows.h"
-#include "survey/status_networks.h"
 #include "survey/status_parts.h"
-#include "survey/trials/ipsec.h"
 
 namespace kiln::survey {
 namespace {
 
-bool well(const NodeStatus& node) {
-  return node.reachable && node.problem.empty() && !node.former &&
-         std::ranges::all_of(node.services, &ServiceStatus::is_healthy);
-}
-
-bool well(const MemberStatus& member) {
-  return (member.status == "cluster member" || member.status == "standalone" || member.status == "relay") &&
-         (member.role == "leader" || member.role == "follower");
-}
-
-bool well(const DatabaseClusterStatus& database) {
-  return database.problem.empty() && !database.leader.empty() &&
-         std::ranges::all_of(database.members, [](const MemberStatus& member) { return well(member); });
-}
-
-/// It is of a member, and the member's row tells it.
-bool is_in_a_row(const Trouble& trouble, const std::vector<DatabaseClusterStatus>& databases) {
-  return std::ranges::any_of(kClustered, [&](Database database) {
-    const auto of = std::ranges::find(databases, schema_name(database), &DatabaseClusterStatus::name);
-    return of != databases.end() && std::ranges::any_of(of->members, [&](const MemberStatus& member) {
-             return trouble.resource == resources::database_id(member.node, database) && !well(member);
-           });
-  });
-}
-
-/// Every other chassis keeps a tunnel to a stranger's.
-bool well(const ChassisStatus& chassis) {
-  return !chassis.node.empty() || chassis.external;
-}
-
-bool well(const CertificateStatus& certificate) {
-  return certificate.problem.empty() && certificate.days_left >= 0;
-}
-
-std::vector<Probe> status_probes(const RunInput& desired) {
-  std::vector<Probe> probes = engine::plan_probes(desired);
+std::vector<Probe> status_probes(const RunInput& desired, const Checks* checks) {
+  std::vector<Probe> probes = checks == nullptr ? engine::plan_probes(desired) : checks->probes(desired);
   for (const auto& [name, node] : desired.nodes) probes.push_back({name, FileLook{kAppliedPath}});
   for (std::vector<Probe> more :
        {node_probes(desired), database_probes(desired), chassis_probes(), certificate_probes(desired),
@@ -70,8 +33,6 @@ std::vector<Probe> status_probes(const RunInput& desired) {
     probes.insert(probes.end(), more.begin(), more.end());
   if (desired.mode() != Mode::chassis && !desired.rows_of(catalog::logical_router()).empty())
     for (Probe& probe : health::binding_probes()) probes.push_back(std::move(probe));
-  if (desired.mode() == Mode::hosts || desired.mode() == Mode::northbound)
-    probes.push_back({kCluster, ipsec_flag_look()});
   return probes;
 }
 
@@ -93,24 +54,18 @@ std::vector<BgpStatus> bgp_of(const Desired& desired, const Facts& facts) {
   return links;
 }
 
-bool is_healthy(const MemberStatus& member) {
-  return well(member);
-}
-
 bool Status::healthy() const {
-  const auto is_well = [](const auto& part) { return well(part); };
-  return troubles.empty() && pending.none() && std::ranges::all_of(nodes, is_well) &&
-         std::ranges::all_of(databases, is_well) && std::ranges::all_of(chassis, is_well) &&
-         std::ranges::all_of(certificates, is_well);
+  return std::ranges::count(findings, Health::fail, &Finding::severity) == 0;
 }
 
 bool Status::nobody_answers() const {
   return !nodes.empty() && std::ranges::none_of(nodes, &NodeStatus::reachable);
 }
 
-Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::Limits& limits) {
+Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::Limits& limits,
+                   const Checks* checks) {
   auto [desired, facts] = engine::with_all_nodes(of_file, seams, [&](const RunInput& nodes) {
-    return observe(nodes, status_probes(nodes), seams, limits);
+    return observe(nodes, status_probes(nodes, checks), seams, limits);
   });
   settle(desired, facts, seams, limits);
   Diags of_addresses;
@@ -140,21 +95,10 @@ Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::
   status.networks = networks_of(context, seams.clock.now());
   status.readiness = resources::readiness(context);
   status.beside = health::beside(context);
-  for (Trouble& trouble : health::troubles(context))
-    if (!is_in_a_row(trouble, status.databases)) status.troubles.push_back(std::move(trouble));
-  for (Trouble& trouble : provider_row_troubles(desired, facts))
-    status.troubles.push_back(std::move(trouble));
-  IpsecState ipsec = inspect_ipsec(context, [&](const std::vector<Probe>& probes) {
-    return observe(context.desired, probes, seams, limits);
-  });
-  std::ranges::move(ipsec.clear_text, std::back_inserter(status.troubles));
-  std::ranges::move(ipsec.unverified, std::back_inserter(status.networks.warnings));
-  using State = engine::CheckRecord::Entry::State;
-  const engine::CheckRecord checks = engine::CheckRecord::in(facts, desired);
-  std::ranges::move(troubles_of_checks(checks, State::failed), std::back_inserter(status.troubles));
-  std::ranges::move(troubles_of_checks(checks, State::undecided),
-                    std::back_inserter(status.networks.warnings));
+  if (checks == nullptr) return status;
+  if (!status.nobody_answers()) status.findings = checks->run(context, seams, limits);
   status.pending = engine::pending(desired, facts, seams.random, seams.history.way_to_former, of_addresses);
+  add_own_findings(status);
   status.facts = std::make_shared<const Facts>(std::move(facts));
   return status;
 }

@@ -11,6 +11,7 @@
 #include "model/run_input.h"
 #include "model/run_record.h"
 #include "resources/bgp/seen.h"
+#include "resources/context.h"
 
 namespace kiln::survey {
 
@@ -46,9 +47,8 @@ struct MemberStatus {
   std::string schema_version;
   std::string expected_schema_version;  ///< of the node's package
   std::optional<std::int64_t> lag;      ///< entries behind the leader's log, where both are known
+  bool works = false;                   ///< it serves its database
 };
-/// Whether the member serves its database.
-bool is_healthy(const MemberStatus& member);
 struct DatabaseClusterStatus {
   std::string name;  ///< "OVN_Northbound"
   std::string cluster_id;
@@ -65,6 +65,8 @@ struct ChassisStatus {
   std::vector<std::string> encaps;  ///< "geneve 10.0.1.11"
   std::int64_t ports = 0;           ///< Port_Binding rows that it has
   bool external = false;            ///< it belongs to an external OVN, so it need not match a node
+
+  bool is_stranger() const { return node.empty() && !external; }
 };
 struct CertificateStatus {
   std::string node;  ///< or "controller"
@@ -117,9 +119,8 @@ struct DownPort {
 struct NetworkStatus {
   std::vector<RouterStatus> routers;
   std::vector<VipStatus> vips;
-  std::vector<DownPort> down_ports;    ///< those with a workload come first
-  std::vector<std::string> unchecked;  ///< what could not be checked, and why
-  std::vector<Trouble> warnings = {};  ///< about guests and VIPs; they do not make the status unhealthy
+  std::vector<DownPort> down_ports;  ///< those with a workload come first
+};  ///< about guests and VIPs; they do not make the status unhealthy
 };
 
 struct Status {
@@ -135,7 +136,8 @@ struct Status {
   std::vector<ChassisStatus> chassis;
   std::vector<BgpStatus> bgp;
   std::vector<CertificateStatus> certificates;
-  std::vector<Trouble> troubles;       ///< what else runs and does not do its work
+  /// Those of the checks have a resource. A `fail` makes the status unhealthy, and nothing else does.
+  std::vector<Finding> findings;
   std::shared_ptr<const Facts> facts;  ///< that it was made from
   std::vector<Beside> beside;          ///< what others have, no problem by itself
   engine::Pending pending;             ///< what is not as the file says
@@ -145,7 +147,20 @@ struct Status {
   bool nobody_answers() const;
 };
 
-/// Of the nodes of the file, and of those that it no longer has and that have not left.
-Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::Limits& limits);
+/// The checks that judge a status. doctor/ provides them.
+struct Checks {
+  std::vector<Probe> (*probes)(const RunInput& desired);
+  std::vector<Finding> (*run)(const resources::Context& context, engine::Seams& seams,
+                              const engine::Limits& limits);
+};
+
+/// Of the nodes of the file, and of those that it no longer has and that have not left. Without `checks`, it
+/// has no findings and no pending changes.
+Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::Limits& limits,
+                   const Checks* checks = nullptr);
+
+/// Adds the differences from the configuration, and each unhealthy row of the tables unless a check has
+/// found a failure of its subject.
+void add_own_findings(Status& status);
 
 }  // namespace kiln::survey

@@ -4,11 +4,11 @@
 #include <set>
 #include <string>
 
+#include "doctor/bgp.h"
 #include "model/fact.h"
+#include "model/finding.h"
 #include "model/look.h"
 #include "model/run_input.h"
-#include "model/trouble.h"
-#include "survey/bgp_warnings.h"
 #include "survey/status.h"
 #include "survey/status_parts.h"
 
@@ -62,8 +62,8 @@ std::string warnings(const std::string& routes, const std::string& state = "Esta
   facts.set({.host = "n1", .look = BgpLook{"bird"}},
             Seen{TextSeen{"says kiln_eth2 BGP --- up 10:00:00\nsays   BGP state: " + state + '\n'}});
   std::string text;
-  for (const Trouble& warning : bgp_warnings(desired, facts))
-    text += warning.seen.substr(0, warning.seen.find(", so")) + '\n';
+  for (const Finding& warning : bgp_warnings(desired, facts))
+    text += warning.evidence.substr(0, warning.evidence.find(", so")) + '\n';
   return text;
 }
 

@@ -52,6 +52,7 @@ MemberStatus member_of(const HostName& host, Database database, const Facts& fac
     member.address = raft->address;
     member.role = raft->role;
     member.status = raft->status;
+    member.works = raft->works();
     return member;
   }
   const bool none = facts.absent(host, DatabaseFileLook{database});

@@ -1,5 +1,5 @@
-#include "survey/status_networks.h"
-#include "survey/bgp_warnings.h"
+#include "doctor/bgp.h"
+#include "survey/status_parts.h"
 
 #include <algorithm>
 #include <iterator>
@@ -15,8 +15,6 @@
 #include "catalog/catalog.h"
 #include "health/live_network.h"
 #include "health/live_vips.h"
-#include "health/networks.h"
-#include "health/service_warnings.h"
 #include "model/row.h"
 #include "model/spec.h"
 #include "ovsdb/value.h"
@@ -87,17 +85,8 @@ std::vector<DownPort> ports_that_are_down(const resources::Context& context) {
 }  // namespace
 
 NetworkStatus networks_of(const resources::Context& context, TimePoint now) {
-  NetworkStatus networks{router_statuses(context),
-                         {},
-                         ports_that_are_down(context),
-                         health::unchecked_networks(context),
-                         health::guest_warnings(context)};
-  const std::vector<health::LiveVip> vips = health::live_vips(context, now);
-  std::ranges::transform(vips, std::back_inserter(networks.vips), vip_status);
-  std::ranges::move(health::vip_warnings(vips), std::back_inserter(networks.warnings));
-  std::ranges::move(bgp_warnings(context.desired, context.facts), std::back_inserter(networks.warnings));
-  if (std::string unchecked = health::unchecked_vips(context, vips); !unchecked.empty())
-    networks.unchecked.push_back(std::move(unchecked));
+  NetworkStatus networks{router_statuses(context), {}, ports_that_are_down(context)};
+  std::ranges::transform(health::live_vips(context, now), std::back_inserter(networks.vips), vip_status);
   return networks;
 }
 

@@ -24,6 +24,13 @@ std::vector<Probe> database_probes(const Desired& desired);
 std::vector<DatabaseClusterStatus> databases_of(const Desired& desired, const resources::Placement& placement,
                                                 const Facts& facts);
 
+/// Asks every remote for its role, and reads the client certificate. Empty without [northbound].
+std::vector<Probe> external_probes(const Desired& desired);
+std::vector<DatabaseClusterStatus> external_databases(const Desired& desired, const Facts& facts);
+
+/// The managed routers, virtual addresses and ports that are down, as the databases have them.
+NetworkStatus networks_of(const resources::Context& context, TimePoint now);
+
 RowsLook registered_look();  ///< Chassis
 /// True for a gateway of another zone, which ovn-ic registers.
 bool is_remote_chassis(const ovsdb::Row& row);

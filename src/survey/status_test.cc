@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "doctor/checks.h"
 #include "engine/fakes_for_test.h"
 #include "resources/nb/roster.h"
-#include "survey/doctor_parts.h"
 
 namespace kiln::survey {
 namespace {
@@ -114,8 +114,8 @@ TEST(Status, a_member_that_the_leader_does_not_hear_is_told_though_its_row_is_we
   }
   const Status status = read_status(engine::centrals(2), bench.seams, bench.limits);
   EXPECT_EQ(status.databases[0].members[0].lag, 20) << "what it has confirmed, whatever it says of itself";
-  EXPECT_TRUE(std::ranges::any_of(status.troubles, [](const Trouble& trouble) {
-    return trouble.seen ==
+  EXPECT_TRUE(std::ranges::any_of(status.troubles, [](const Finding& trouble) {
+    return trouble.evidence ==
            "the leader on n2 has had no reply from this member for 63 s, so it does not count towards the "
            "quorum";
   }));
@@ -219,7 +219,7 @@ TEST(Pending, is_the_last_word_of_doctor) {
   const Examination found = judge_plan({.changes = {"a"}, .unknown = {"b: why"}, .errors = {"no"}});
   EXPECT_EQ(found.verdict(), Health::fail);
   EXPECT_EQ(found.findings.size(), 3U);
-  EXPECT_EQ(found.findings.back().mend, "run `kiln plan` to see why each change is deferred");
+  EXPECT_EQ(found.findings.back().fix, "run `kiln plan` to see why each change is deferred");
   engine::Bench bench;
   bench.transport.otherwise = Absent{};
   EXPECT_EQ(examine(engine::centrals(1), bench.seams, bench.limits).checks.back().check, "plan");

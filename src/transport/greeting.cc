@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "base/text.h"
-#include "model/trouble.h"
+#include "model/finding.h"
 #include "transport/shell.h"
 
 namespace kiln::transport {

@@ -35,7 +35,7 @@ using nlohmann::json;
 
 const Span kSpan{"kiln.toml", 1, 1, 1, 2};
 const ResourceId kId{"chassis", "n1"};
-const Trouble kTrouble{kId, "n1", "", ""};
+const Finding kTrouble{kId, "n1", "", ""};
 
 /// The name is OUTPUT or OUTPUT.CASE.
 void expect_output(const std::string& name, const std::vector<json>& documents) {
@@ -255,14 +255,14 @@ TEST(Outputs, status) {
 }
 
 TEST(Outputs, doctor) {
-  using enum survey::Health;
+  using enum Health;
   std::vector<json> documents;
-  for (const survey::Health verdict : {pass, warn, unknown, fail}) {
-    survey::Checkup checkup;
-    survey::Examination& check = checkup.checks.emplace_back();
+  for (const Health verdict : {pass, warn, unknown, fail}) {
+    doctor::Checkup checkup;
+    doctor::Examination& check = checkup.checks.emplace_back();
     check.unseen = {"n1"};
     if (verdict == pass) check.notes = {""};
-    if (verdict != pass) check.findings.emplace_back().verdict = verdict;
+    if (verdict != pass) check.findings.emplace_back().severity = verdict;
     documents.push_back(render::doctor_json(checkup));
   }
   const json real = json::parse(cli::run_with({"doctor", "--json"}, {{"kiln.toml", cli::kOneNode}}).out);
@@ -346,9 +346,9 @@ TEST(Outputs, metrics) {
 
 /// tests/sandbox/metrics.bats also runs the dashboard on this output, so it has a sample of every metric.
 TEST(Outputs, doctor_metrics) {
-  survey::Checkup checkup{"edge", {{"quorum", "", {}}}};
+  doctor::Checkup checkup{"edge", {{"quorum", "", {}}}};
   checkup.checks.back().fail("n1", "", "");
-  survey::Measurements& all = checkup.measurements;
+  doctor::Measurements& all = checkup.measurements;
   all.nodes["n1"] = {.reachable = true,
                      .in_maintenance = false,
                      .services_up = {{"central", true}},

@@ -15,10 +15,10 @@
 #include "health/tunnel_summary.h"
 #include "model/database.h"
 #include "model/fact.h"
+#include "model/finding.h"
 #include "model/lease.h"
 #include "model/plan.h"
 #include "model/run_input.h"
-#include "model/trouble.h"
 #include "ovsdb/operation.h"
 #include "ovsdb/value.h"
 #include "planner/planner.h"
@@ -58,7 +58,7 @@ class TunnelSummary : public testing::Test {
     EXPECT_EQ(plan->troubles, planned_.plan.troubles);
     EXPECT_EQ(plan->beside, planned_.plan.beside);
     std::vector<std::string> texts;
-    for (const Trouble& trouble : plan->troubles) texts.push_back(trouble.seen);
+    for (const Finding& trouble : plan->troubles) texts.push_back(trouble.evidence);
     return texts;
   }
 

@@ -10,6 +10,7 @@
 #include <variant>
 #include <vector>
 
+#include "doctor/checks.h"
 #include "fault/story.h"
 #include "health/host_checks.h"
 #include "health/works.h"
@@ -17,7 +18,6 @@
 #include "render/plan_text.h"
 #include "resources/daemon_status.h"
 #include "resources/resources.h"
-#include "survey/doctor_parts.h"
 
 // Hosts are inspected one by one while they change, so the facts of one run can contradict each other. Any
 // combination must give a valid plan.
@@ -146,7 +146,7 @@ void expect_valid_plan(const RunInput& desired, const Facts& facts) {
   for (const Change& change : plan->changes)
     EXPECT_TRUE(change.verb != Verb::defer || !change.why.empty()) << change.id.text();
   EXPECT_FALSE(render::plan_text(*plan, {}, {}, true, true).empty());
-  EXPECT_FALSE(survey::judge_all(desired, facts, {}).checks.empty());
+  EXPECT_FALSE(doctor::judge_all(desired, facts, {}).checks.empty());
 }
 
 TEST(OddStates, always_give_a_valid_plan) {

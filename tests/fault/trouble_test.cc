@@ -53,7 +53,7 @@ INSTANTIATE_TEST_SUITE_P(Kinds, AtEveryAction,
 
 /// A plan from answers that ended early touches nothing that it does not know: on fresh hosts, on hosts where
 /// kiln was killed, and where all is well.
-TEST(Trouble, AnswersThatEndEarly) {
+TEST(Finding, AnswersThatEndEarly) {
   const Story story{.name = "truncated", .first = deployment(3), .then = {}, .seed = 1};
   const std::string end = end_of(story);
   std::vector<std::string> wrong;
@@ -81,7 +81,7 @@ TEST(Trouble, AnswersThatEndEarly) {
 }
 
 /// What cannot be known is put off with its reason, and nothing is done about it.
-TEST(Trouble, SudoThatSaysNoOnOneHost) {
+TEST(Finding, SudoThatSaysNoOnOneHost) {
   Lab lab(deployment(3));
   lab.cluster.faults().deny("n2");
   const engine::Planned planned = lab.plan();
@@ -97,7 +97,7 @@ TEST(Trouble, SudoThatSaysNoOnOneHost) {
 }
 
 /// A host of which a part is known is treated like one that does not answer: what is missing may be there.
-TEST(Trouble, AHostThatIsHalfKnown) {
+TEST(Finding, AHostThatIsHalfKnown) {
   for (const Look& look : {Look{HostLook{}}, Look{UnitLook{"ovn-controller.service"}}})
     for (const bool deployed : {false, true}) {
       Lab lab(deployment(3));
@@ -122,7 +122,7 @@ TEST(Trouble, AHostThatIsHalfKnown) {
 }
 
 /// `kiln plan --detailed-exitcode` exits with 10 for this.
-TEST(Trouble, AllThatAGoodDeploymentPutsOffRestsOnItsSilentHost) {
+TEST(Finding, AllThatAGoodDeploymentPutsOffRestsOnItsSilentHost) {
   Lab lab(deployment(3));
   lab.apply();
   lab.cluster.faults().deny("n3");
@@ -134,7 +134,7 @@ TEST(Trouble, AllThatAGoodDeploymentPutsOffRestsOnItsSilentHost) {
         << change.id.text() << ": " << change.why;
 }
 
-TEST(Trouble, SudoThatBeginsToSayNoInTheMiddleOfARun) {
+TEST(Finding, SudoThatBeginsToSayNoInTheMiddleOfARun) {
   for (std::size_t at = 3; at < 130; at += 7) {
     Lab lab(deployment(3));
     const engine::Planned planned = lab.plan();
@@ -149,7 +149,7 @@ TEST(Trouble, SudoThatBeginsToSayNoInTheMiddleOfARun) {
   }
 }
 
-TEST(Trouble, ADiskThatIsFullForAWhile) {
+TEST(Finding, ADiskThatIsFullForAWhile) {
   for (const char* host : {"n1", "n2", "n3"}) {
     Lab lab(deployment(3));
     lab.cluster.faults().fill_disk(host);
@@ -163,7 +163,7 @@ TEST(Trouble, ADiskThatIsFullForAWhile) {
 }
 
 /// No database is made by halves: the ports are tried before there is any.
-TEST(Trouble, AClosedPortIsFoundBeforeTheFirstDatabase) {
+TEST(Finding, AClosedPortIsFoundBeforeTheFirstDatabase) {
   Lab lab(deployment(3));
   lab.cluster.network().firewall = {{"n2", "n1"}};
   const Report report = lab.apply();
@@ -189,7 +189,7 @@ std::vector<std::string> refused(Lab& lab, const ovsdb::Transaction& others, con
 
 /// The server refuses a second port of one name. Nothing of the transaction is there, and nothing is called
 /// done.
-TEST(Trouble, RowsThatTheServerRefusesFailTheirStep) {
+TEST(Finding, RowsThatTheServerRefusesFailTheirStep) {
   Lab lab(deployment(3));
   lab.apply();
   add_workload(lab.desired, "vm9", "n1");
@@ -203,7 +203,7 @@ TEST(Trouble, RowsThatTheServerRefusesFailTheirStep) {
 }
 
 /// One row of two under its own uuid: the other one is missing all the same.
-TEST(Trouble, ABatchOfWhichOneRowIsThereIsNotDone) {
+TEST(Finding, ABatchOfWhichOneRowIsThereIsNotDone) {
   Lab lab(deployment(3));
   lab.apply();
   for (const char* name : {"ls8", "ls9"}) switch_of(lab.desired, name);
@@ -228,7 +228,7 @@ bool reports_the_clock(const Diags& diags, const std::string& host) {
 
 /// Hours off, either way, before and after the deployment: it is an error, which keeps apply from running.
 /// Were it run all the same, it would come to an end, and be over once the clock is right.
-TEST(Trouble, AClockThatIsHoursOffIsReported) {
+TEST(Finding, AClockThatIsHoursOffIsReported) {
   for (const int hours : {-30, -5, 5, 30})
     for (const bool deployed : {false, true}) {
       Lab lab(deployment(3));
@@ -247,7 +247,7 @@ TEST(Trouble, AClockThatIsHoursOffIsReported) {
 }
 
 /// What is not reported is harmless.
-TEST(Trouble, AClockThatIsAlmostRightConverges) {
+TEST(Finding, AClockThatIsAlmostRightConverges) {
   for (const int seconds : {-59, 59}) {
     Lab lab(deployment(3));
     lab.cluster.host("n2").clock_skew = std::chrono::seconds(seconds);
@@ -259,7 +259,7 @@ TEST(Trouble, AClockThatIsAlmostRightConverges) {
 }
 
 /// Steps end in any order; where they lead is the same.
-TEST(Trouble, AnyOrderOfCompletionLeadsToTheSameEnd) {
+TEST(Finding, AnyOrderOfCompletionLeadsToTheSameEnd) {
   const std::string end = end_of({.name = "", .first = deployment(3), .then = {}, .seed = 1});
   std::vector<std::string> wrong;
   std::set<std::vector<std::string>> orders;
@@ -277,7 +277,7 @@ TEST(Trouble, AnyOrderOfCompletionLeadsToTheSameEnd) {
 
 /// Behind n1's address is n2's machine, and the other way round. Members of a database know their own
 /// address, so that centrals are noticed and left alone.
-TEST(Trouble, CentralsThatChangedPlacesAreNotMerged) {
+TEST(Finding, CentralsThatChangedPlacesAreNotMerged) {
   Lab lab(deployment(3));
   lab.apply();
   lab.cluster.exchange("n1", "n2");
@@ -290,7 +290,7 @@ TEST(Trouble, CentralsThatChangedPlacesAreNotMerged) {
 }
 
 /// As in a split whose one side was stopped: whoever is started and asked last does not win.
-TEST(Trouble, AMemberOfAnotherClusterIsNotLetGo) {
+TEST(Finding, AMemberOfAnotherClusterIsNotLetGo) {
   Lab lab(deployment(3));
   lab.apply();
   lab.cluster.by_hand("n3", {std::string(server_unit(Database::northbound)), UnitVerb::stop});
@@ -306,7 +306,7 @@ TEST(Trouble, AMemberOfAnotherClusterIsNotLetGo) {
 }
 
 /// Of nodes without a database the integration bridge tells: its mark names the node that it was made for.
-TEST(Trouble, ChassisThatChangedPlacesAreNotMerged) {
+TEST(Finding, ChassisThatChangedPlacesAreNotMerged) {
   Lab lab(deployment(5));
   lab.apply();
   lab.cluster.exchange("n4", "n5");
@@ -320,7 +320,7 @@ TEST(Trouble, ChassisThatChangedPlacesAreNotMerged) {
 
 /// Before anything is done to either: system-id.conf holds the name of the node that the machine was made
 /// for.
-TEST(Trouble, NothingIsDoneToChassisThatChangedPlaces) {
+TEST(Finding, NothingIsDoneToChassisThatChangedPlaces) {
   Lab lab(deployment(5));
   lab.apply();
   lab.cluster.exchange("n4", "n5");
@@ -330,7 +330,7 @@ TEST(Trouble, NothingIsDoneToChassisThatChangedPlaces) {
 }
 
 /// A host that does not answer does not say that it still has the workload; the port that is up does.
-TEST(Trouble, AWorkloadThatMovesFromAHostThatDoesNotAnswer) {
+TEST(Finding, AWorkloadThatMovesFromAHostThatDoesNotAnswer) {
   Lab lab(deployment(3));
   lab.apply();
   lab.desired.workloads.at("vm3").node = "n1";
@@ -343,7 +343,7 @@ TEST(Trouble, AWorkloadThatMovesFromAHostThatDoesNotAnswer) {
 }
 
 /// A server that has not run since the host's boot is not one that has never run: its rows are unknown.
-TEST(Trouble, ADatabaseThatDoesNotStartAtBootIsNotTakenForEmpty) {
+TEST(Finding, ADatabaseThatDoesNotStartAtBootIsNotTakenForEmpty) {
   Lab lab(deployment(1));
   lab.apply();
   lab.cluster.by_hand("n1", {"ovn-central.service", UnitVerb::disable});
@@ -356,7 +356,7 @@ TEST(Trouble, ADatabaseThatDoesNotStartAtBootIsNotTakenForEmpty) {
 }
 
 /// With two members, one that runs cannot be restarted well before the other that is down is started.
-TEST(Trouble, AMemberThatIsDownIsStartedBeforeAnotherIsRestarted) {
+TEST(Finding, AMemberThatIsDownIsStartedBeforeAnotherIsRestarted) {
   Lab lab(deployment(2));
   lab.apply();
   lab.cluster.by_hand("n2", {std::string(server_unit(Database::southbound)), UnitVerb::stop});

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "doctor/checks.h"
 #include "engine/observation/pending.h"
 #include "fault/story.h"
 #include "health/works.h"
@@ -15,7 +16,6 @@
 #include "render/plan_markdown.h"
 #include "render/plan_text.h"
 #include "resources/daemon_status.h"
-#include "survey/doctor_parts.h"
 
 // What plan and doctor report before and during an upgrade.
 
@@ -138,9 +138,9 @@ TEST(UpgradeOrder, is_planned_while_a_central_node_is_in_maintenance) {
   EXPECT_THAT(changes_of(plan_with_active_northd(lab, {"n1"})), Not(Contains(HasSubstr("no safe order"))));
 }
 
-survey::Examination plan_check(Lab& lab) {
+doctor::Examination plan_check(Lab& lab) {
   const engine::Planned planned = lab.plan();
-  return survey::judge_plan(engine::pending(planned.desired, planned.facts, lab.cluster.random()));
+  return doctor::judge_plan(engine::pending(planned.desired, planned.facts, lab.cluster.random()));
 }
 
 TEST(PausedUpgrade, is_reported_by_doctor_with_what_it_waits_for) {
@@ -150,9 +150,9 @@ TEST(PausedUpgrade, is_reported_by_doctor_with_what_it_waits_for) {
   lab.desired.options.scope = {};
   for (const std::string source : {"apt", "none"}) {
     lab.desired.packages.source = source;
-    const survey::Examination check = plan_check(lab);
+    const doctor::Examination check = plan_check(lab);
     // With apt, kiln itself can upgrade n2 and n3, so those changes are pending.
-    EXPECT_EQ(check.verdict(), source == "apt" ? survey::Health::warn : survey::Health::pass) << source;
+    EXPECT_EQ(check.verdict(), source == "apt" ? Health::warn : Health::pass) << source;
     EXPECT_THAT(check.notes, Contains(HasSubstr("OVN 26.03 must first be installed on n2, n3"))) << source;
   }
 }
@@ -161,7 +161,7 @@ TEST(PausedUpgrade, does_not_hide_a_node_whose_schema_files_cannot_be_read) {
   Lab lab = before_upgrade();
   lab.apply();
   lab.cluster.faults().hide({"n2", ReleaseLook{}});
-  EXPECT_EQ(plan_check(lab).verdict(), survey::Health::unknown);
+  EXPECT_EQ(plan_check(lab).verdict(), Health::unknown);
   const Plan plan = lab.plan().plan;
   EXPECT_EQ(render::summarize(plan).irreversible, 0U);
   ASSERT_EQ(plan.readiness.size(), 4U);

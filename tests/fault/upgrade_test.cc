@@ -258,8 +258,8 @@ TEST(Upgrade, OffersTwoWaysOnceNobodyIsLeftWhoCanWrite) {
   apply_in_rounds(lab);
   EXPECT_FALSE(lab.cluster.host("n1").running("ovn-northd.service"));
   EXPECT_THAT(lab.plan().plan.troubles,
-              Contains(::testing::Field(&Trouble::mend, AllOf(HasSubstr("`kiln apply --convert-without n3`"),
-                                                              HasSubstr("`kiln apply --node n1`")))));
+              Contains(::testing::Field(&Finding::fix, AllOf(HasSubstr("`kiln apply --convert-without n3`"),
+                                                             HasSubstr("`kiln apply --node n1`")))));
 
   Lab converted(lab.desired, lab.cluster);
   converted.desired.options.convert_without = {"n3"};

@@ -63,7 +63,7 @@ std::multiset<std::string> description(const network::Model& model, bool with_ve
   }
   network::Report report(model);
   check_rows(report);
-  for (const network::Finding& finding : report.findings)
+  for (const network::RowFinding& finding : report.findings)
     lines.insert(
         fmt::format("{} in {}: {} {}", finding.row->kind->name,
                     finding.row->parent ? finding.row->parent->name() : "", finding.detail,

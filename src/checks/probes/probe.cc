@@ -9,7 +9,7 @@
 #include "base/lower_case.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "model/trouble.h"
+#include "model/finding.h"
 
 namespace kiln::checks {
 

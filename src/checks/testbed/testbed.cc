@@ -81,7 +81,7 @@ void add_rows_of_incomplete_routers(const network::Model& model, std::vector<hea
   for (const auto rule : {network::check_gateways, network::check_routes, network::check_routing,
                           network::check_port_references})
     rule(report);
-  for (const network::Finding& finding : report.findings) {
+  for (const network::RowFinding& finding : report.findings) {
     const network::Row& row = *finding.row;
     if (finding.problem.empty() || row.spec() == nullptr ||
         (finding.prerequisite == nullptr && row.kind != &catalog::static_route()))

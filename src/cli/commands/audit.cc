@@ -88,7 +88,7 @@ ExitCode run_audit(const Arguments& arguments, World& world, Screen& screen) {
   else
     screen.result([&] { return render::audit_text(audit, screen.out_style(), arguments.full); },
                   [&] { return render::audit_json(audit); });
-  return audit.count(Severity::error) == 0 ? ExitCode::done : ExitCode::check_failed;
+  return audit.count(Health::fail) == 0 ? ExitCode::done : ExitCode::check_failed;
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "survey/doctor.h"
+#include "doctor/doctor.h"
 
 #include <filesystem>
 #include <nlohmann/json.hpp>
@@ -24,14 +24,14 @@ std::string take_doctor_format(Arguments& arguments, const std::string& value) {
   return one_of(value, {"text", "json", "prometheus"});
 }
 
-ExitCode doctor_exit_code(survey::Health verdict) {
+ExitCode doctor_exit_code(Health verdict) {
   switch (verdict) {
-    case survey::Health::pass:
+    case Health::pass:
       return ExitCode::done;
-    case survey::Health::warn:
-    case survey::Health::unknown:
+    case Health::warn:
+    case Health::unknown:
       return ExitCode::failed;
-    case survey::Health::fail:
+    case Health::fail:
       return ExitCode::check_failed;
   }
   return ExitCode::failed;
@@ -44,7 +44,7 @@ ExitCode examine_deployment(const Arguments& arguments, World& world, Screen& sc
   if (!wanted) return ExitCode::invalid;
   const RunInput& desired = wanted->desired;
   Session session(desired, world, arguments, screen);
-  const survey::Checkup checkup = survey::examine(desired, session.seams(), session.limits());
+  const doctor::Checkup checkup = doctor::examine(desired, session.seams(), session.limits());
   run.ended = world.clock.now();
   metrics = render::doctor_metrics(run, checkup);
   screen.withdraw(checkup.confirmed);
@@ -55,7 +55,7 @@ ExitCode examine_deployment(const Arguments& arguments, World& world, Screen& sc
   screen.result(
       [&] { return as_metrics ? metrics : render::doctor_text(checkup, screen.out_style(), summary); },
       [&] { return render::json_text(render::doctor_json(checkup)); });
-  if (checkup.verdict() != survey::Health::pass && !as_metrics) remind_of_sandbox(arguments, screen);
+  if (checkup.verdict() != Health::pass && !as_metrics) remind_of_sandbox(arguments, screen);
   return doctor_exit_code(checkup.verdict());
 }
 

@@ -3,6 +3,7 @@
 #include "cli/option_values.h"
 #include "cli/screen.h"
 #include "cli/session.h"
+#include "doctor/doctor.h"
 #include "render/picture.h"
 #include "render/picture_overview.h"
 
@@ -40,7 +41,7 @@ ExitCode run_graph(const Arguments& arguments, World& world, Screen& screen) {
   std::optional<survey::Status> status;
   if (!arguments.local && wanted->desired.mode() != Mode::offline) {
     Session session(wanted->desired, world, arguments, screen);
-    status = survey::read_status(wanted->desired, session.seams(), session.limits());
+    status = doctor::read_status(wanted->desired, session.seams(), session.limits());
   }
   Result<render::Picture> picture =
       render::make_picture(wanted->desired, status ? &*status : nullptr, nullptr);

@@ -12,6 +12,7 @@
 #include "config/checks/remotes.h"
 #include "config/git/git_files.h"
 #include "config/load.h"
+#include "doctor/doctor.h"
 #include "engine/checking/broken_checks.h"
 #include "engine/checking/rollback.h"
 #include "engine/observation/global_keys.h"
@@ -121,7 +122,7 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
   const auto text = [&] {
     using enum render::GraphFormat;
     if (arguments.format == "html") {
-      const survey::Status status = survey::read_status(desired, session.seams(), session.limits());
+      const survey::Status status = doctor::read_status(desired, session.seams(), session.limits());
       return render::plan_html(
           plan, answers, planned->desired, &status, format_utc(world.clock.now()),
           reachability ? render::reachability_html(*reachability, render::kAfterApply) : "",

@@ -5,6 +5,7 @@
 #include "cli/screen.h"
 #include "cli/session.h"
 #include "cli/testbeds.h"
+#include "doctor/doctor.h"
 #include "render/html.h"
 #include "render/picture.h"
 #include "render/reachability.h"
@@ -36,7 +37,7 @@ ExitCode run_report(const Arguments& arguments, World& world, Screen& screen) {
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   Session session(wanted->desired, world, arguments, screen);
-  const survey::Status status = survey::read_status(wanted->desired, session.seams(), session.limits());
+  const survey::Status status = doctor::read_status(wanted->desired, session.seams(), session.limits());
   const std::string reachability =
       status.nobody_answers() ? "" : reachability_section(wanted->desired, session, arguments, world, screen);
   screen.result(render::status_html(status, wanted->desired, format_utc(world.clock.now()), reachability,

@@ -6,6 +6,7 @@
 #include "cli/option_values.h"
 #include "cli/sandbox_target.h"
 #include "cli/session.h"
+#include "doctor/doctor.h"
 #include "render/json_text.h"
 #include "render/status_json.h"
 #include "render/status_text.h"
@@ -18,7 +19,7 @@ ExitCode run_status(const Arguments& arguments, World& world, Screen& screen) {
   if (!wanted) return ExitCode::invalid;
   const RunInput& desired = wanted->desired;
   Session session(desired, world, arguments, screen);
-  const survey::Status status = survey::read_status(desired, session.seams(), session.limits());
+  const survey::Status status = doctor::read_status(desired, session.seams(), session.limits());
   screen.withdraw(status.pending.confirmed);
   screen.findings({}, wanted->sources);
   screen.progress().clear_for_result();

@@ -4,6 +4,7 @@
 #include "cli/screen.h"
 #include "cli/session.h"
 #include "cli/version.h"
+#include "doctor/doctor.h"
 #include "engine/tools.h"
 #include "render/doctor_text.h"
 #include "render/status_text.h"
@@ -31,9 +32,9 @@ TextMap support_texts(const Wanted& wanted, Session& session, const World& world
   TextMap texts = wanted.whole ? collect_from_sandbox(desired.sandbox, world.files)
                                : survey::collect_from_nodes(desired, session.seams(), session.limits());
   texts["status.txt"] =
-      render::status_text(survey::read_status(desired, session.seams(), session.limits()), wide, true);
+      render::status_text(doctor::read_status(desired, session.seams(), session.limits()), wide, true);
   texts["doctor.txt"] =
-      render::doctor_text(survey::examine(desired, session.seams(), session.limits()), wide);
+      render::doctor_text(doctor::examine(desired, session.seams(), session.limits()), wide);
   texts["version.txt"] = "kiln " + std::string(kiln_version()) + '\n';
   for (const auto& [path, text] : wanted.sources)
     texts["file.txt"] += "# " + path + ' ' + desired.revision + '\n' + text + '\n';

@@ -69,16 +69,16 @@ void check_rows(void (*rules)(network::Report&), Desired& desired, const SourceT
   network::Report report(model, desired.nodes.empty() ? nullptr : &environment);
   rules(report);
   StringPlaces places(sources);
-  for (network::Finding& finding : report.findings) {
+  for (const network::RowFinding& finding : report.findings) {
     const network::Row& row = *finding.row;
+    Diag diag = finding.diag();
     if (finding.range)
-      finding.span =
-          places.part_of(finding.span, row.text("match"), finding.range->begin, finding.range->end);
-    if (finding.is_doubt) finding.severity = desired.safety.severity_of_doubts();
+      diag.span = places.part_of(diag.span, row.text("match"), finding.range->begin, finding.range->end);
+    if (finding.is_doubt) diag.severity = desired.safety.severity_of_doubts();
     if (finding.verdict == network::Verdict::unknown)
       desired.assumptions.push_back(
-          {{row.kind->name, row.label()}, finding.slug, finding.key, finding.detail, finding.span});
-    diags.add(std::move(static_cast<Diag&>(finding)));
+          {{row.kind->name, row.label()}, finding.slug, finding.key, finding.detail, diag.span});
+    diags.add(std::move(diag));
   }
 }
 

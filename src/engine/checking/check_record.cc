@@ -92,8 +92,8 @@ CheckRecord CheckRecord::in(const Facts& facts, const Desired& desired) {
   return read(global_key_in(facts, desired, kChecksKey));
 }
 
-std::vector<Trouble> troubles_of_checks(const CheckRecord& record, CheckState state) {
-  std::vector<Trouble> troubles;
+std::vector<Finding> troubles_of_checks(const CheckRecord& record, CheckState state) {
+  std::vector<Finding> troubles;
   for (const auto& [digest, entry] : record.checks)
     if (entry.state == state)
       troubles.push_back(

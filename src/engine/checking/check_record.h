@@ -6,7 +6,7 @@
 
 #include "engine/engine.h"
 #include "model/event.h"
-#include "model/trouble.h"
+#include "model/finding.h"
 
 namespace kiln::engine {
 
@@ -39,7 +39,7 @@ struct CheckRecord {
 };
 
 /// One for each check with this state.
-std::vector<Trouble> troubles_of_checks(const CheckRecord& record, CheckRecord::Entry::State state);
+std::vector<Finding> troubles_of_checks(const CheckRecord& record, CheckRecord::Entry::State state);
 
 /// Updates the deployment's record. With `is_applied`, it follows the configuration first. Nothing is written
 /// unless a result has changed.

@@ -114,7 +114,7 @@ std::vector<std::string> propagate_to_all(const RunInput& desired, const Facts& 
   std::vector<std::string> problems;                                              // planning says them
   const resources::Placement placement = resources::place(desired, facts, problems);
   const resources::Context context(desired, placement, facts);
-  for (const Trouble& trouble : health::troubles(context))
+  for (const Finding& trouble : health::troubles(context))
     if (trouble.resource.kind == kNorthdKind) return {};
   Announcer announcer(seams.events, seams.clock);
   Cluster cluster(desired, seams.transport, limits.look_timeout);

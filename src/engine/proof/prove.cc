@@ -41,7 +41,7 @@ std::string text_of(const Change& change) {
 }
 
 bool has_member_apart(const Plan& plan) {
-  return std::ranges::any_of(plan.troubles, [](const Trouble& trouble) {
+  return std::ranges::any_of(plan.troubles, [](const Finding& trouble) {
     return trouble.resource.kind == kDatabaseKind && trouble.passing == Passing::soon;
   });
 }
@@ -99,13 +99,13 @@ void add_late_rejections(const Planned& looked, Seams& seams, const Limits& limi
   std::erase_if(probes, [&](const Probe& probe) { return !looked.facts.seen(probe.host, probe.look); });
   if (probes.empty()) return;
   const Facts logs = observe(looked.desired, probes, seams, limits);
-  for (Trouble& trouble : health::logged_rejections(resources::Context(looked.desired, placement, logs))) {
-    if (std::ranges::count(report.troubles, trouble.resource, &Trouble::resource) > 0 ||
+  for (Finding& trouble : health::logged_rejections(resources::Context(looked.desired, placement, logs))) {
+    if (std::ranges::count(report.troubles, trouble.resource, &Finding::resource) > 0 ||
         looked.desired.options.scope.excludes(trouble.resource.text()))
       continue;
     report.remaining.insert(
         report.remaining.begin() + std::ssize(report.changes) + std::ssize(report.troubles),
-        to_text(trouble) + "; fix: " + trouble.mend);
+        to_text(trouble) + "; fix: " + trouble.fix);
     report.troubles.push_back(std::move(trouble));
     ++report.by_hand;
   }
@@ -134,16 +134,16 @@ void explain_failures(const RunInput& desired, Seams& seams, const Limits& limit
 
 Duration patience(const Plan& plan, const Desired& desired, const std::vector<StepReport>& steps) {
   const auto any = [&](auto is) { return std::ranges::any_of(plan.troubles, is); };
-  const auto has_just_begun = [&](const Trouble& trouble) {
+  const auto has_just_begun = [&](const Finding& trouble) {
     return trouble.passing == Passing::after_steps &&
            std::ranges::any_of(steps, [&](const StepReport& step) {  // rows are taken up everywhere
              return step.host == trouble.host || step.host == kCluster || trouble.host == kCluster;
            });
   };
-  const bool soon = any([](const Trouble& trouble) { return trouble.passing == Passing::soon; });
+  const bool soon = any([](const Finding& trouble) { return trouble.passing == Passing::soon; });
   if (!soon && !any(has_just_begun)) return Duration{0};
   if (!steps.empty()) return kWorksAfterSteps;
-  const bool electing = any([](const Trouble& trouble) {
+  const bool electing = any([](const Finding& trouble) {
     return trouble.resource.kind == kDatabaseKind || trouble.resource.kind == kNorthdKind;
   });
   return kWorksDeadline +
@@ -177,8 +177,8 @@ void await_renewed_members(const Planned& done, Seams& seams, const Limits& limi
 std::vector<std::string> remaining_of(const Plan& plan) {
   std::vector<std::string> remaining;
   for (const Change& change : plan.changes) remaining.push_back(text_of(change));
-  for (const Trouble& trouble : plan.troubles)
-    remaining.push_back(to_text(trouble) + "; fix: " + trouble.mend);
+  for (const Finding& trouble : plan.troubles)
+    remaining.push_back(to_text(trouble) + "; fix: " + trouble.fix);
   return remaining;
 }
 
@@ -189,7 +189,7 @@ void set_remaining(const Plan& plan, Report& report) {
   report.readiness = plan.readiness;
   // Whatever time could mend has had its time.
   report.by_hand = static_cast<std::size_t>(std::ranges::count_if(
-      plan.troubles, [](const Trouble& trouble) { return trouble.passing != Passing::soon; }));
+      plan.troubles, [](const Finding& trouble) { return trouble.passing != Passing::soon; }));
 }
 
 void set_put_off(const Planned& planned, Report& report) {

@@ -71,15 +71,15 @@ bool has_only_objects_of(const serve::Reconciliation& now, const std::vector<ser
   });
 }
 
-std::vector<Trouble> as_troubles(const Desired& desired, const serve::Reconciliation& found) {
+std::vector<Finding> as_troubles(const Desired& desired, const serve::Reconciliation& found) {
   constexpr std::size_t kMostListed = 20;
   const std::vector<serve::Difference>& differences = found.differences;
-  std::vector<Trouble> troubles;
+  std::vector<Finding> troubles;
   const auto add = [&](const std::string& seen, const char* mend) {
     troubles.push_back({.resource = resources::provider_rows_id(desired.cluster.name),
                         .host = kCluster,
-                        .seen = visible_text(seen),
-                        .mend = mend,
+                        .evidence = visible_text(seen),
+                        .fix = mend,
                         .passing = Passing::by_hand});
   };
   const char* const sync = needs_apply(desired, found) ? "run `kiln apply`" : "run `kiln provider sync`";
@@ -172,9 +172,9 @@ Result<> correct_provider_rows(const RunInput& desired, serve::Reconciliation fo
   return {};
 }
 
-Result<std::vector<Trouble>> find_provider_row_troubles(const Desired& desired, const Facts& facts) {
+Result<std::vector<Finding>> find_provider_row_troubles(const Desired& desired, const Facts& facts) {
   KILN_TRY_ASSIGN(const auto found, compare_provider_rows(desired, facts));
-  return found ? as_troubles(desired, *found) : std::vector<Trouble>();
+  return found ? as_troubles(desired, *found) : std::vector<Finding>();
 }
 
 }  // namespace kiln::engine

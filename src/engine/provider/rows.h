@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "engine/engine.h"
+#include "model/finding.h"
 #include "model/run_input.h"
-#include "model/trouble.h"
 #include "serve/reconcile.h"
 
 /// The rows of the network provider, compared with its objects and a configuration. A configuration without
@@ -25,7 +25,7 @@ Result<> correct_provider_rows(const RunInput& desired, serve::Reconciliation fo
 /// Whether the facts have any row of the provider.
 bool has_provider_rows(const Facts& facts);
 /// The differences in these facts, as problems.
-Result<std::vector<Trouble>> find_provider_row_troubles(const Desired& desired, const Facts& facts);
+Result<std::vector<Finding>> find_provider_row_troubles(const Desired& desired, const Facts& facts);
 
 /// True if a change of the configuration moves gateways. Only `kiln apply` prepares their nodes first.
 bool needs_apply(const Desired& desired, const serve::Reconciliation& found);

@@ -50,7 +50,7 @@ std::map<std::tuple<std::string, Uuid, Uuid>, std::string> conflicts_in(const ne
   check_port_addresses(report);
   check_router_addresses(report);
   std::map<std::tuple<std::string, Uuid, Uuid>, std::string> conflicts;
-  for (const network::Finding& finding : report.findings)
+  for (const network::RowFinding& finding : report.findings)
     if (finding.row->manager() != finding.other->manager() && finding.severity == Severity::error)
       conflicts[{finding.detail, std::min(finding.row->uuid, finding.other->uuid),
                  std::max(finding.row->uuid, finding.other->uuid)}] = finding.message;

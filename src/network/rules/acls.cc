@@ -46,7 +46,7 @@ class AclComparison {
   explicit AclComparison(Report& report) : report_(report), is_audit_(report.model.desired() == nullptr) {
     // An ACL that OVN ignores hides nothing.
     std::set<const Row*> ignored;
-    for (const Finding& finding : report.findings)
+    for (const RowFinding& finding : report.findings)
       if (finding.key == "match" && !finding.problem.empty()) ignored.insert(finding.row);
     for (const RowKind* kind : {&catalog::switch_acl(), &catalog::acl()})
       for (const Row& row : report.model.all(*kind))

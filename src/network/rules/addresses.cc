@@ -41,7 +41,7 @@ void report_duplicate(Report& report, const AddressUse& first, const AddressUse&
       first.on == second.on
           ? first.on->subject()
           : fmt::format("physical network `{}`", physnet_of(*report.model.localnets_of(*first.on).front()));
-  Finding& finding =
+  RowFinding& finding =
       report.error(first.is_mac() ? "duplicate-mac" : "duplicate-ip", *second.row, second.key,
                    of_ports && !report.model.is_complete()
                        ? fmt::format("ports `{}` and `{}` have the same {} {}", first.row->label(),
@@ -59,7 +59,7 @@ void report_duplicate(Report& report, const AddressUse& first, const AddressUse&
       (has_other &&
        (first.on != second.on ||
         (are_of_one && of_ports && !(first.row->flag("enabled") && second.row->flag("enabled")))))) {
-    finding.severity = Severity::warning;
+    finding.severity = Health::warn;
   } else if (!are_of_one) {
     const Row& theirs = first.row->manager() == Manager::configuration ? *second.row : *first.row;
     finding.unhealthy(fmt::format("unmanaged {} {} on the same {} also has the address {}", theirs.kind->one,
@@ -136,15 +136,16 @@ void check_gateway_of(Report& report, const Row& port, const Ip& ip, const std::
     return own.contains(ip) && own.address == gateway.value_or(own.address);
   };
   if (std::ranges::any_of(networks, serves)) return;
-  Finding& finding = report.error("port-loses-gateway", port, "addresses",
-                                  fmt::format("port `{}` of the provider would lose its gateway: no router "
-                                              "on switch `{}` would have a network with {}",
-                                              port.label(), port.parent->label(), ip.text()));
+  RowFinding& finding =
+      report.error("port-loses-gateway", port, "addresses",
+                   fmt::format("port `{}` of the provider would lose its gateway: no router "
+                               "on switch `{}` would have a network with {}",
+                               port.label(), port.parent->label(), ip.text()));
   finding.about(ip.text())
       .note("the switch is defined here", *port.parent, "subnet")
       .advise("delete the port through the API first, or keep the subnet and its router");
   // Its gateway may be a physical router.
-  if (!gateway && !report.model.localnets_of(*port.parent).empty()) finding.severity = Severity::warning;
+  if (!gateway && !report.model.localnets_of(*port.parent).empty()) finding.severity = Health::warn;
 }
 
 /// Only the configuration knows a subnet whose gateway is not a row. Returns true if it reports the address.
@@ -187,7 +188,7 @@ void check_next_hops(Report& report, const Link& link, const std::vector<Prefix>
       check_gateway_of(report, *link.switch_port, *hop, hop, networks);
 }
 
-Finding& report_same_name(Report& report, const Row& first, const Row& second, const std::string& why) {
+RowFinding& report_same_name(Report& report, const Row& first, const Row& second, const std::string& why) {
   return report
       .error("duplicate-port-name", second, "name",
              fmt::format("ports `{}` and `{}` {} named `{}`{}", first.label(), second.label(),
@@ -250,8 +251,8 @@ void check_port_names(Report& report) {
   const auto check = [&](const Row& port, const Row* other) {
     if (other == nullptr || other == &port) return;
     const bool is_later = port.kind == &kind;
-    Finding& finding = report_same_name(report, is_later ? *other : port, is_later ? port : *other,
-                                        "; switch ports and router ports cannot have the same name");
+    RowFinding& finding = report_same_name(report, is_later ? *other : port, is_later ? port : *other,
+                                           "; switch ports and router ports cannot have the same name");
     const Row& theirs = port.manager() == Manager::configuration ? *other : port;
     finding.unhealthy(fmt::format("an unmanaged {} is also named `{}`, so ovn-northd ignores one of them",
                                   theirs.kind->called, port.name()),

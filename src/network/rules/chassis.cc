@@ -63,12 +63,12 @@ struct ChassisNames {
         std::ranges::any_of(names, [&](const std::string& name) { return exists(name, is_port); }))
       return;
     const std::string near = intended(names.front());
-    Finding& finding = report.missing("unknown-chassis", row, key, "",
-                                      (is_port ? "the port cannot be bound" : "the gateway is unbound") +
-                                          (", because there is no chassis " + join(names, " or ")),
-                                      (near.empty() ? "name a chassis that `kiln status` lists, or"
-                                                    : "did you mean `" + near + "`? Otherwise") +
-                                          " start ovn-controller on " + names.front());
+    RowFinding& finding = report.missing("unknown-chassis", row, key, "",
+                                         (is_port ? "the port cannot be bound" : "the gateway is unbound") +
+                                             (", because there is no chassis " + join(names, " or ")),
+                                         (near.empty() ? "name a chassis that `kiln status` lists, or"
+                                                       : "did you mean `" + near + "`? Otherwise") +
+                                             " start ovn-controller on " + names.front());
     finding.may_be_written = true;
     const auto lacks_hostname = [](const auto& one) {
       return one.second.is_excused && one.second.hostname.empty();
@@ -93,9 +93,10 @@ std::set<std::string> users_of(const Report& report, const Row& on) {
   return users;
 }
 
-Finding& report_unmapped(Report& report, const Row& port, std::string if_unknown, const std::string& where) {
+RowFinding& report_unmapped(Report& report, const Row& port, std::string if_unknown,
+                            const std::string& where) {
   const std::string physnet = physnet_of(port);
-  Finding& finding = report.missing(
+  RowFinding& finding = report.missing(
       "physnet-without-bridge", port, "options.network_name", std::move(if_unknown),
       fmt::format("physnet {} is not mapped to a bridge on {}, so packets to that network are dropped",
                   physnet, where),
@@ -139,7 +140,7 @@ void check_mappings(Report& report, std::vector<const Row*> localnets, const std
   if (!report.model.is_complete() && !std::ranges::all_of(mapped, is_of_bgp)) return;
   for (const Row* port : localnets) {
     if (mapped.contains(physnet_of(*port))) continue;
-    Finding& finding =
+    RowFinding& finding =
         report_unmapped(report, *port,
                         fmt::format("no node has a bridge for physical network `{}`; unless it is mapped by "
                                     "hand, port `{}` drops every packet",

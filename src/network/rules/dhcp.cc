@@ -84,7 +84,7 @@ void check_dhcp_value(const Row& row, const catalog::DhcpOption& option, bool v6
       .doubt("bad-value", row, fmt::format("options.{}", option.name),
              fmt::format("DHCP option `{}` of `{}` is `{}`; expected {}", option.name, row.label(), text,
                          expected))
-      .help = "correct or remove the option; OVN would send a wrong reply or none";
+      .fix = "correct or remove the option; OVN would send a wrong reply or none";
 }
 
 void check_dhcp_options(const Row& set, bool v6, Report& report) {
@@ -98,7 +98,7 @@ void check_dhcp_options(const Row& set, bool v6, Report& report) {
       continue;
     std::vector<std::string> names;
     for (const catalog::DhcpOption& known : catalog::dhcp_option_types(v6)) names.emplace_back(known.name);
-    Finding& finding =
+    RowFinding& finding =
         report
             .warning(
                 "unknown-option", set, "options." + name,
@@ -146,7 +146,7 @@ void check_required_dhcp_options(const Row& set, bool v6, bool used, Report& rep
   if (!used && set.manager() != Manager::configuration) return;
   (used ? report.doubt("incomplete-dhcp", set, "options", message)
         : report.warning("ignored-setting", set, "options", message))
-      .help = "add to `options`: " + join(examples, ", ");
+      .fix = "add to `options`: " + join(examples, ", ");
 }
 
 const char* dhcp_key(bool v6) {

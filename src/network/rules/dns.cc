@@ -34,19 +34,19 @@ void check_dns_record(const Row& set, const std::string& name, const std::string
                fmt::format("`{}` in DNS record set `{}` never matches a query; names must be in lower case, "
                            "without a final dot",
                            name, set.label()))
-        .help = fmt::format("write \"{}\"", queried);
+        .fix = fmt::format("write \"{}\"", queried);
   else if (!name.ends_with(".in-addr.arpa") && !name.ends_with(".ip6.arpa") && !is_address_list(value))
     report
         .error("bad-dns-record", set, key(),
                fmt::format("`{}` in DNS record set `{}` is `{}`; expected IP addresses", name, set.label(),
                            value))
-        .help = "list the addresses, separated by spaces; OVN has no alias records";
+        .fix = "list the addresses, separated by spaces; OVN has no alias records";
   else if (const std::string ascii = is_ascii(name) ? "" : idna_name(name); !ascii.empty())
     report
         .warning("ignored-setting", set, key(),
                  fmt::format("`{}` in DNS record set `{}` is not ASCII, but clients query its IDNA form",
                              name, set.label()))
-        .help = fmt::format("write \"{}\"", ascii);
+        .fix = fmt::format("write \"{}\"", ascii);
 }
 
 }  // namespace
@@ -63,8 +63,8 @@ void check_dns(Report& report) {
       report
           .warning("ignored-setting", set, "",
                    set.subject() + " is not attached to any switch in the configuration")
-          .help = fmt::format("add dns-records = [\"{}\"] to the switches of the ports that send the queries",
-                              set.label());
+          .fix = fmt::format("add dns-records = [\"{}\"] to the switches of the ports that send the queries",
+                             set.label());
   }
 }
 

@@ -39,8 +39,8 @@ void report_no_gateway(Report& report, const Row& router) {
     const Row& rule = *each;
     const std::string message = start + "NAT rules translate nothing";
     const char* const key = model.is_complete() ? "external-ip" : "";
-    Finding& finding = may_be_unmanaged ? report.missing("needs-unmanaged-part", rule, key, message, "")
-                                        : report.doubt("nat-without-gateway", rule, key, message);
+    RowFinding& finding = may_be_unmanaged ? report.missing("needs-unmanaged-part", rule, key, message, "")
+                                           : report.doubt("nat-without-gateway", rule, key, message);
     finding.advise(std::string(kWaysToGetAGateway) +
                    (may_be_unmanaged || model.is_complete()
                         ? ""

@@ -16,7 +16,7 @@ void check_ipv6_prefix(const Row& row, Report& report) {
              fmt::format("`ipv6_prefix` of switch `{}` is `{}`; OVN assigns addresses only from an IPv6 "
                          "prefix of length 64",
                          row.label(), text))
-      .help = "for example: ipv6_prefix = \"2001:db8:1::/64\"";
+      .fix = "for example: ipv6_prefix = \"2001:db8:1::/64\"";
 }
 
 /// ovn-northd stops at the first syntax error, and then assigns the remaining addresses.
@@ -42,7 +42,7 @@ void check_excluded_addresses(const Row& row, Report& report) {
                  fmt::format("`exclude_ips` of switch `{}` is not a list of IPv4 addresses and ascending "
                              "ranges; OVN would assign excluded addresses",
                              row.label()))
-          .help =
+          .fix =
           "separate entries with spaces and write ranges with `..`, as in \"10.0.0.2 10.0.0.10..10.0.0.19\"";
       return;
     }
@@ -51,7 +51,7 @@ void check_excluded_addresses(const Row& row, Report& report) {
           .warning("ignored-setting", row, key,
                    fmt::format("{} in `exclude_ips` of switch `{}` is outside its subnet {}", first.text,
                                row.label(), subnet->text()))
-          .help = "list only addresses of the subnet";
+          .fix = "list only addresses of the subnet";
   }
 }
 
@@ -62,7 +62,7 @@ void check_subnet(const Row& row, Report& report) {
       .doubt("bad-address", row, "other-config.subnet",
              fmt::format("OVN cannot assign addresses from `subnet` {} of switch `{}`", subnet->text(),
                          row.label()))
-      .help = subnet->address.v6 ? "set `ipv6_prefix` for IPv6" : "use a larger network";
+      .fix = subnet->address.v6 ? "set `ipv6_prefix` for IPv6" : "use a larger network";
 }
 
 bool assigns_addresses(const Row& row) {
@@ -84,8 +84,8 @@ void check_ipam(Report& report) {
       report
           .warning("ignored-setting", *port, "addresses",
                    port->subject() + " has a dynamic address, but its switch has no subnet to assign it from")
-          .help = fmt::format("set `subnet`, `ipv6_prefix` or `mac_only` in `other-config` of switch `{}`",
-                              port->parent->label());
+          .fix = fmt::format("set `subnet`, `ipv6_prefix` or `mac_only` in `other-config` of switch `{}`",
+                             port->parent->label());
 }
 
 }  // namespace kiln::network

@@ -31,7 +31,7 @@ void check_port_brackets(const Row& balancer, const std::string& vip, const std:
   report
       .warning("ambiguous-vip", balancer, "vips." + vip,
                fmt::format("OVN reads `{}` and its backends as IPv6 addresses without ports", vip))
-      .help = fmt::format("for ports, write \"{}\" = \"{}\"", intended, join(targets, ","));
+      .fix = fmt::format("for ports, write \"{}\" = \"{}\"", intended, join(targets, ","));
 }
 
 /// `ip_src` and `ip_dst` are IPv4 fields, so they add nothing to the hash of an IPv6 packet.
@@ -44,7 +44,7 @@ void check_ipv6_selection(const Row& balancer, Report& report) {
         .warning("ignored-setting", balancer, "selection-fields",
                  fmt::format("`ip_{}` has no effect on the IPv6 addresses of load balancer `{}`", side,
                              balancer.label()))
-        .help = fmt::format("add \"ipv6_{}\", which needs OVN 25.03 or later", side);
+        .fix = fmt::format("add \"ipv6_{}\", which needs OVN 25.03 or later", side);
   }
 }
 
@@ -71,7 +71,7 @@ void check_vips(Report& report) {
                    '`' + text +
                        "` and its backends must be IP addresses of one family, either all with a port or all "
                        "without")
-            .help = "write \"203.0.113.80:80\" = \"172.16.255.11:80,172.16.255.22:80\"";
+            .fix = "write \"203.0.113.80:80\" = \"172.16.255.11:80,172.16.255.22:80\"";
     }
   }
 }
@@ -82,8 +82,8 @@ void check_load_balancers(Report& report) {
       report
           .warning("ignored-setting", balancer, "",
                    balancer.subject() + " is not attached to any switch or router in the configuration")
-          .help = fmt::format("add load-balancers = [\"{}\"] to the switches of its clients, or to a router",
-                              balancer.label());
+          .fix = fmt::format("add load-balancers = [\"{}\"] to the switches of its clients, or to a router",
+                             balancer.label());
     for (const auto& [vip, backends] : balancer.map("vips"))
       check_port_brackets(balancer, vip, backends, report);
     const auto is_ipv6 = [](const Translation& vip) { return vip.outer.ip.v6; };

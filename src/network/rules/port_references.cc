@@ -22,7 +22,7 @@ struct PortReferences {
         effect.empty() ? ""
                        : fmt::format("the {} `{}` {}, so {}", kind.called, name, report.is_absent(), effect);
     if (const Row* port = model.port_named(name)) {
-      Finding& wrong = report_wrong(
+      RowFinding& wrong = report_wrong(
           row, key, *port, fmt::format("{} is a {}; expected a {}", subject, port->kind->called, kind.called),
           key == "peer" ? fmt::format("remove `peer` and write switch = \"{}\"", port->parent->label())
                         : fmt::format("use the name of a {}", kind.called));
@@ -32,13 +32,13 @@ struct PortReferences {
     }
     const RowKey* const described = row.kind->find_key(key);
     const std::string absent = fmt::format("{} is `{}`, which {}", subject, name, report.is_absent());
-    Finding& finding = described != nullptr && described->requires_named != nullptr
-                           ? report.error("wrong-port", row, key,
-                                          absent + "; ovn-northd can crash if that port does not exist")
-                           : report.missing("unknown-port", row, key,
-                                            fmt::format("{}{}the {} does not work", absent,
-                                                        report.so("that port"), row.kind->one),
-                                            problem, "correct the name, or create that port");
+    RowFinding& finding = described != nullptr && described->requires_named != nullptr
+                              ? report.error("wrong-port", row, key,
+                                             absent + "; ovn-northd can crash if that port does not exist")
+                              : report.missing("unknown-port", row, key,
+                                               fmt::format("{}{}the {} does not work", absent,
+                                                           report.so("that port"), row.kind->one),
+                                               problem, "correct the name, or create that port");
     finding.about(name).advise(
         did_you_mean(report.intended_port(name, &kind),
                      fmt::format("use the port's name in OVN, which defaults to `<{}>-<port>`", kind.on)));
@@ -46,9 +46,9 @@ struct PortReferences {
     return nullptr;
   }
 
-  Finding& report_wrong(const Row& row, const std::string& key, const Row& port, std::string message,
-                        std::string help) {
-    Finding& finding = report.error("wrong-port", row, key, std::move(message));
+  RowFinding& report_wrong(const Row& row, const std::string& key, const Row& port, std::string message,
+                           std::string help) {
+    RowFinding& finding = report.error("wrong-port", row, key, std::move(message));
     finding.is_doubt = row.kind != &catalog::bfd();  // a BFD session on a wrong port crashes ovn-northd
     return finding.note("that port is defined here", port).advise(std::move(help));
   }

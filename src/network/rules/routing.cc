@@ -24,10 +24,10 @@ void report_unreachable_hop(Report& report, const Row& row, const char* key, con
   const std::string message =
       fmt::format("next hop {} is not in any network of router `{}`", hop.text(), router);
   const bool is_complete = report.model.is_complete();
-  Finding& finding = may_be_unmanaged
-                         ? report.missing("needs-unmanaged-part", row, key,
-                                          message + "; it works only through an unmanaged port", "")
-                         : report.error("bad-address", row, key, message);
+  RowFinding& finding = may_be_unmanaged
+                            ? report.missing("needs-unmanaged-part", row, key,
+                                             message + "; it works only through an unmanaged port", "")
+                            : report.error("bad-address", row, key, message);
   finding.advise(may_be_unmanaged || is_complete
                      ? help
                      : help + "; if an unmanaged port leads there, set partly-managed = true on the router");

@@ -58,7 +58,7 @@ class VirtualAddresses {
           row.manager() == Manager::configuration && vip->row->manager() != Manager::configuration &&
           index_.holds(row.parent, *vip->row) && row.kind == &catalog::logical_switch_port();
       if (std::exchange(is_reported, true) && !is_harmed) continue;
-      Finding& finding =
+      RowFinding& finding =
           report_
               .warning("vip-hides-address", *vip->row, "vips." + vip->name,
                        fmt::format("VIP {} of load balancer `{}` takes traffic for the address of {}",

@@ -2,8 +2,8 @@
 
 #include <vector>
 
+#include "model/finding.h"
 #include "model/plan.h"
-#include "model/trouble.h"
 #include "resources/context.h"
 
 namespace kiln::planner {

@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "base/ip.h"
+#include "model/finding.h"
 #include "model/plan.h"
 #include "model/row.h"
 #include "model/spec.h"
-#include "model/trouble.h"
 
 namespace kiln::planner {
 

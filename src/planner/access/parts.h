@@ -7,12 +7,12 @@
 #include <string_view>
 #include <vector>
 
+#include "model/finding.h"
 #include "model/id.h"
 #include "model/plan.h"
 #include "model/row.h"
 #include "model/spec.h"
 #include "model/state.h"
-#include "model/trouble.h"
 #include "network/filters.h"
 #include "network/row.h"
 #include "ovsdb/value.h"

@@ -2,9 +2,9 @@
 
 #include <vector>
 
+#include "model/finding.h"
 #include "model/plan.h"
 #include "model/state.h"
-#include "model/trouble.h"
 #include "resources/context.h"
 
 /// A running guest holds its MAC address, its IP addresses and its gateway, and its interface holds the name

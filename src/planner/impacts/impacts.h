@@ -2,9 +2,9 @@
 
 #include <vector>
 
+#include "model/finding.h"
 #include "model/plan.h"
 #include "model/spec.h"
-#include "model/trouble.h"
 #include "resources/context.h"
 
 namespace kiln::planner {

@@ -8,10 +8,10 @@
 #include "catalog/catalog.h"
 #include "health/network_for_test.h"
 #include "model/database.h"
+#include "model/finding.h"
 #include "model/id.h"
 #include "model/plan.h"
 #include "model/state.h"
-#include "model/trouble.h"
 #include "ovsdb/value.h"
 
 namespace kiln::planner::impacts_test {

@@ -7,7 +7,7 @@
 
 #include "base/text.h"
 #include "health/live_network.h"
-#include "model/trouble.h"
+#include "model/finding.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
 

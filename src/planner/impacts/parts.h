@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "model/trouble.h"
+#include "model/finding.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
 

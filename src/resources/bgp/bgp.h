@@ -6,7 +6,7 @@
 
 #include "base/diag.h"
 #include "model/bgp.h"
-#include "model/trouble.h"
+#include "model/finding.h"
 #include "resources/resource.h"
 
 /// BGP on the hosts; its rows and bridges are made by config/sugar/expand.h.
@@ -72,7 +72,7 @@ std::string use_of_link(const Facts& facts, const NodeSpec& node, const LinkSeen
 std::string why_no_rbac(const Desired& desired, const std::vector<HostName>& centrals, const Facts& facts);
 std::set<std::string> warnings_of_bgp(const Context& context);
 void check_bgp_hosts(const Context& context, Diags& diags);
-void add_bgp_troubles(const Context& context, std::vector<Trouble>& troubles);
+void add_bgp_troubles(const Context& context, std::vector<Finding>& troubles);
 
 /// True if the southbound database is to use RBAC.
 bool uses_rbac(const Context& context);

@@ -199,10 +199,10 @@ std::vector<std::string> problems_exporting(const std::string& exports) {
   bench.see("n1", BgpLook{"bird"},
             TextSeen{"says kiln_eth2 BGP --- up 10:00:05.2 Established\nsays   BGP state: Established\n" +
                      exports});
-  std::vector<Trouble> troubles;
+  std::vector<Finding> troubles;
   add_bgp_troubles(Context(bench.desired, bench.placement, bench.facts), troubles);
   std::vector<std::string> problems;
-  for (const Trouble& trouble : troubles) problems.push_back(trouble.seen);
+  for (const Finding& trouble : troubles) problems.push_back(trouble.evidence);
   return problems;
 }
 
@@ -229,10 +229,10 @@ TEST(Bgp, an_ipv6_next_hop_of_a_numbered_link_needs_a_mac_binding) {
     for (const Probe& probe : probes_of_bgp(bench.desired))
       if (const auto* look = std::get_if<RowsLook>(&probe.look))
         bench.see(kCluster, *look, RowsSeen(tables[look->table]));
-    std::vector<Trouble> troubles;
+    std::vector<Finding> troubles;
     add_bgp_troubles(Context(bench.desired, bench.placement, bench.facts), troubles);
     std::string text;
-    for (const Trouble& trouble : troubles) text += trouble.seen;
+    for (const Finding& trouble : troubles) text += trouble.evidence;
     return text;
   };
   EXPECT_EQ(problems(),

@@ -27,26 +27,26 @@ RowsLook datapaths_look() {
   return {Database::southbound, "Datapath_Binding", {"external_ids"}};
 }
 
-Trouble trouble_of(const NodeSpec& node, const BgpLink& link, const BgpSession& session) {
-  Trouble trouble{bgp_daemon_id(node.name, node.bgp.daemon), node.name,
+Finding trouble_of(const NodeSpec& node, const BgpLink& link, const BgpSession& session) {
+  Finding trouble{bgp_daemon_id(node.name, node.bgp.daemon), node.name,
                   "the BGP session " + session.label(link.interface) + " is not established (state " +
                       session.state + ')' + (session.error.empty() ? "" : ": " + session.error),
                   "check that the peer is up and uses the same password", Passing::after_steps};
   if (session.is_over_limit()) {
-    trouble.mend =
+    trouble.fix =
         std::string("narrow `import`, or raise `max-prefixes`; if the peer now sends fewer prefixes, run ") +
         (node.bgp.daemon == "bird" ? "`birdc enable all`" : "`vtysh -c 'clear bgp vrf kilnvrf *'`") +
         " on that node";
     trouble.passing = Passing::by_hand;
   } else if (link.is_numbered()) {
-    trouble.mend += ", and that both ends agree on the addresses and AS numbers";
+    trouble.fix += ", and that both ends agree on the addresses and AS numbers";
     for (const BgpPeerSpec& peer : link.numbered_peers)
       if (peer.asn && normal_words(session.peer) == peer.address)
-        trouble.mend += "; kiln expects the peer in AS " + std::to_string(*peer.asn);
+        trouble.fix += "; kiln expects the peer in AS " + std::to_string(*peer.asn);
   } else if (session.peer.empty()) {
-    trouble.seen = "no peer has connected on " + link.interface + ", and " + node.name +
-                   " does not know the peer's address";
-    trouble.mend +=
+    trouble.evidence = "no peer has connected on " + link.interface + ", and " + node.name +
+                       " does not know the peer's address";
+    trouble.fix +=
         "; if the peer is also passive, add its address to `peers`, or configure an interface neighbour on "
         "the peer";
   }
@@ -54,7 +54,7 @@ Trouble trouble_of(const NodeSpec& node, const BgpLink& link, const BgpSession& 
 }
 
 void judge_sessions(const NodeSpec& node, const BgpLink& link, const BgpSeen& bgp,
-                    std::vector<Trouble>& troubles) {
+                    std::vector<Finding>& troubles) {
   // The plan adds a numbered peer that the daemon's file does not have yet.
   const auto is_planned = [&](const BgpSession& session) {
     return link.is_numbered() && session.state == "unknown" && !bgp.lines.empty() &&
@@ -91,7 +91,7 @@ std::optional<NextHops> next_hops_in(const Facts& facts) {
 }
 
 void judge_next_hops(const NextHops& known, const HostName& host, const BgpLink& link, const VrfSeen& vrf,
-                     std::vector<Trouble>& troubles) {
+                     std::vector<Finding>& troubles) {
   for (const auto& [veth, hop] : vrf.next_hops) {
     if (veth != link.veth) continue;
     if (!known.learned.contains({bgp_router(host), hop}))
@@ -108,7 +108,7 @@ void judge_next_hops(const NextHops& known, const HostName& host, const BgpLink&
 
 /// The first address that its router has a route for, and its table has not.
 void judge_advertised(const Context& context, const HostName& host, const VrfSeen& vrf,
-                      std::vector<Trouble>& troubles) {
+                      std::vector<Finding>& troubles) {
   const RowSpec* router = context.desired.find(catalog::logical_router(), bgp_router(host));
   if (!router) return;
   for (const RowSpec* route : context.desired.rows_in(*router, catalog::static_route()))
@@ -124,7 +124,7 @@ void judge_advertised(const Context& context, const HostName& host, const VrfSee
 /// Reports the prefixes that OVN has handed to the daemon and that no peer receives. A node without an
 /// established session is already reported for that.
 void judge_exported(const NodeSpec& node, const VrfSeen& vrf, const BgpSeen& bgp,
-                    std::vector<Trouble>& troubles) {
+                    std::vector<Finding>& troubles) {
   if (std::ranges::none_of(bgp.sessions, &BgpSession::is_established)) return;
   std::vector<std::string> missing;
   std::ranges::set_difference(vrf.advertised, bgp.exported, std::back_inserter(missing));
@@ -152,7 +152,7 @@ std::vector<Probe> probes_of_bgp(const Desired& desired) {
   return probes;
 }
 
-void add_bgp_troubles(const Context& context, std::vector<Trouble>& troubles) {
+void add_bgp_troubles(const Context& context, std::vector<Finding>& troubles) {
   const Facts& facts = context.facts;
   const std::optional<NextHops> known = next_hops_in(facts);
   for (const NodeSpec* node : bgp_nodes(context.desired)) {

@@ -328,7 +328,7 @@ std::string why_unsupported(const std::string& from, const std::string& to) {
       from, next[0], next[1], to);
 }
 
-void add_upgrade_troubles(const Context& context, std::vector<Trouble>& troubles) {
+void add_upgrade_troubles(const Context& context, std::vector<Finding>& troubles) {
   const Upgrade& upgrade = upgrade_in(context);
   if (!nobody_writes(upgrade.reports, upgrade.served)) return;
   std::set<HostName> waited_for;

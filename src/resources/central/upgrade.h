@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
+#include "model/finding.h"
 #include "model/plan.h"
 #include "model/reason.h"
 #include "model/service.h"
 #include "model/spec.h"
-#include "model/trouble.h"
 #include "resources/central/rollout.h"
 
 namespace kiln::resources {
@@ -82,7 +82,7 @@ std::string why_unsupported(const std::string& from, const std::string& to);
 
 /// Adds what to do where the way has come to a halt: no ovn-northd that is left can write to the databases,
 /// and they wait for somebody before they are converted.
-void add_upgrade_troubles(const Context& context, std::vector<Trouble>& troubles);
+void add_upgrade_troubles(const Context& context, std::vector<Finding>& troubles);
 
 /// upgrade_of(), computed once for each context.
 const Upgrade& upgrade_in(const Context& context);

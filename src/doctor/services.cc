@@ -1,0 +1,160 @@
+#include "doctor/services.h"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/ip.h"
+#include "base/text.h"
+#include "base/visible_text.h"
+#include "catalog/catalog.h"
+#include "doctor/checks.h"
+#include "doctor/doctor.h"
+#include "engine/checking/check_record.h"
+#include "engine/provider/rows.h"
+#include "health/live_network.h"
+#include "health/live_vips.h"
+#include "health/service_warnings.h"
+#include "model/finding.h"
+#include "model/look.h"
+#include "model/row.h"
+#include "model/spec.h"
+#include "network/filters.h"
+#include "network/model.h"
+#include "network/ports.h"
+#include "network/row.h"
+#include "network/rules.h"
+#include "network/translations.h"
+#include "resources/context.h"
+#include "resources/nb/rows.h"
+#include "rows/owner.h"
+
+namespace kiln::doctor {
+namespace {
+
+void add_each(Health severity, const std::vector<Finding>& findings, Examination& found) {
+  for (const Finding& finding : findings) found.add(severity, finding.resource.text(), finding);
+}
+
+/// For the routers and ports that users of the provider have disabled, and for unused floating IPs.
+void note_disabled_objects(const resources::Context& context, Examination& found) {
+  const network::Model& model = resources::live_model(context);
+  std::vector<std::string> disabled;
+  std::vector<std::string> unused;
+  for (const RowKind* kind : {&catalog::logical_router(), &catalog::logical_switch_port()})
+    for (const network::Row& row : model.all(*kind)) {
+      if (row.manager() != network::Manager::provider || row.flag("enabled")) continue;
+      // The port of a floating IP only reserves its address.
+      if (!rows::mark_of(*row.columns)->contains(":floatingip/"))
+        disabled.push_back(visible_text(health::provider_subject(row)));
+      else if (const std::string address = row.column("external_ids").at(network::kAllocatedKey).value_or("");
+               model.translations().from(Ip::parse(address).value_or(Ip())).empty())
+        unused.push_back(address);
+    }
+  if (!disabled.empty())
+    found.notes.push_back("no traffic passes, because admin_state_up is false for it or its network: " +
+                          names_in_short(disabled));
+  if (!unused.empty())
+    found.notes.push_back("floating IPs that are associated with no port: " +
+                          visible_text(names_in_short(unused)));
+}
+
+/// For the provider's ports that have a floating IP, but admit no connection through it.
+void note_closed_ports(const resources::Context& context, Examination& found) {
+  const network::Model& model = resources::live_model(context);
+  std::set<const network::Row*> filtered;
+  std::set<const network::Row*> open;
+  for (const network::Row& group : model.all(catalog::port_group())) {
+    std::set<std::set<const network::Row*>*> joins;
+    for (const network::Row& acl : model.children(group, catalog::acl())) {
+      const std::string& match = acl.text("match");
+      if (acl.text("direction") != "to-lport") continue;
+      // An address set stands for the members of a group, and OVN's own services have a source port.
+      const bool admits = allows(acl);
+      if (admits && (match.contains('$') || match.contains("udp.src"))) continue;
+      joins.insert(admits ? &open : &filtered);
+    }
+    for (std::set<const network::Row*>* ports : joins)
+      for (const network::Row* port : model.references(group, "ports")) ports->insert(port);
+  }
+  const auto is_floating = [&](const Ip& ip) {
+    return std::ranges::any_of(model.translations().to(ip), &network::Translation::is_nat);
+  };
+  std::vector<std::string> closed;
+  std::vector<std::string> down;
+  for (const network::Row& port : model.all(catalog::logical_switch_port())) {
+    if (port.manager() != network::Manager::provider || !port.flag("enabled") || !port.text("type").empty() ||
+        std::ranges::none_of(network::ips_of(port), is_floating))
+      continue;
+    if (port.column("up").as_bool() != true)
+      down.push_back(visible_text(health::provider_subject(port)));
+    else if (filtered.contains(&port) && !open.contains(&port))
+      closed.push_back(visible_text(health::provider_subject(port)));
+  }
+  if (!down.empty())
+    found.notes.push_back("ports with a floating IP that have no interface on the br-int of any chassis: " +
+                          names_in_short(down));
+  if (!closed.empty())
+    found.notes.push_back("ports with a floating IP whose security groups admit nothing from outside: " +
+                          names_in_short(closed));
+}
+
+}  // namespace
+
+void judge_guests(const Patient& patient, Examination& found) {
+  found.passed = "every attached interface is up";
+  for (const auto& [name, workload] : patient.desired().workloads)
+    if (!workload.has_namespace()) note_unknown(patient, workload.node, HostLook{}, found);
+  add_each(Health::warn, health::guest_warnings(patient.context), found);
+}
+
+void judge_load_balancers(const Patient& patient, Examination& found) {
+  const std::vector<health::LiveVip> vips = health::live_vips(patient.context, patient.now);
+  found.passed = count_of(vips.size(), "VIP has a backend that is", "VIPs have backends that are") +
+                 " online, or not known to be down";
+  add_each(Health::warn, health::vip_warnings(vips), found);
+  std::vector<std::string> offline;
+  for (const health::LiveVip& vip : vips)
+    for (const health::LiveBackend& backend : vip.backends)
+      if (backend.state == health::LiveBackend::State::offline)
+        offline.push_back(backend.address + " of " + vip.name);
+  if (!offline.empty())
+    found.notes.push_back("backends that fail their health check: " + names_in_short(offline));
+  if (std::string unchecked = health::unchecked_vips(patient.context, vips); !unchecked.empty())
+    found.add(Health::unknown, kSubject, std::move(unchecked), kGiveAccess);
+}
+
+void judge_checks(const Patient& patient, Examination& found) {
+  using State = engine::CheckRecord::Entry::State;
+  const auto record = engine::CheckRecord::in(patient.facts(), patient.desired());
+  found.passed = "no check failed when it was last run; `kiln verify` runs them now";
+  add_each(Health::fail, troubles_of_checks(record, State::failed), found);
+  add_each(Health::warn, troubles_of_checks(record, State::undecided), found);
+}
+
+void warn_by_rule(void (*rule)(network::Report&), const Patient& patient, Examination& found) {
+  network::Report report(resources::live_model(patient.context));
+  rule(report);
+  for (const network::RowFinding& finding : report.findings)
+    found.warn(visible_text(health::provider_subject(*finding.row)), visible_text(finding.problem),
+               finding.remedy);
+}
+
+void judge_overrides(const Patient& patient, Examination& found) {
+  warn_by_rule(network::check_overrides, patient, found);
+}
+
+void judge_provider_rows(const Patient& patient, Examination& found) {
+  found.passed = "the rows of the network provider match its objects";
+  if (!patient.desired().network_errors.empty()) return;  // it would compare with the wrong networks
+  const auto differences = engine::find_provider_row_troubles(patient.desired(), patient.facts());
+  if (!differences) found.unknown("OVN_Northbound", differences.error().text());
+  for (const Finding& difference : differences.value_or(std::vector<Finding>()))
+    found.add(Health::fail, "provider", difference);
+  note_disabled_objects(patient.context, found);
+  note_closed_ports(patient.context, found);
+}
+
+}  // namespace kiln::doctor
