@@ -24,9 +24,6 @@ std::vector<CheckSpec> guarding_checks(const Desired& desired) {
   return checks;
 }
 
-}  // namespace
-namespace {
-
 bool report_dead_daemons(const Result<sandbox::Sandbox>& found, Screen& screen) {
   if (!found) {
     screen.error(found.error().text(), "");
@@ -62,10 +59,11 @@ std::optional<Desired> direct_at_sandbox(Desired& desired, const std::string& fi
   return whole;
 }
 
-Desired with_simulated_workloads(const Desired& desired, const Desired& whole) {
-  Desired simulated = desired;
-  simulated.workloads = whole.workloads;
-  simulated.checks = whole.checks;
+std::optional<Desired> with_simulated_workloads(const Wanted& wanted) {
+  if (!wanted.whole) return std::nullopt;
+  Desired simulated = static_cast<const Desired&>(wanted.desired);
+  simulated.workloads = wanted.whole->workloads;
+  simulated.checks = wanted.whole->checks;
   return simulated;
 }
 

@@ -5,8 +5,7 @@
 #include <string>
 
 #include "cli/options.h"
-#include "cli/screen.h"
-#include "model/spec.h"
+#include "cli/session.h"
 
 namespace kiln::cli {
 
@@ -16,9 +15,9 @@ namespace kiln::cli {
 std::optional<Desired> direct_at_sandbox(Desired& desired, const std::string& file, const World& world,
                                          Screen& screen, bool simulates = false);
 
-/// The networks of a sandbox with the workloads and all checks of the `whole` configuration. The result is
+/// With --sandbox, its networks with the workloads and all checks of the whole configuration. The result is
 /// for simulations only: its workloads are on nodes that it does not have.
-Desired with_simulated_workloads(const Desired& desired, const Desired& whole);
+std::optional<Desired> with_simulated_workloads(const Wanted& wanted);
 
 /// For commands that load no configuration: the database of the sandbox with --sandbox, else --northbound.
 Result<RemoteSpec> northbound_to_read(const Arguments& arguments, const World& world);

@@ -64,12 +64,6 @@ engine::Machine machine_of(const Desired& desired, World& world, Screen& screen)
               }};
 }
 
-engine::Limits limits_of(const Arguments& arguments) {
-  engine::Limits limits;
-  limits.parallel_hosts = arguments.parallelism;
-  return limits;
-}
-
 std::vector<Span> assumed_endpoints(const Desired& desired) {
   std::set<Span> places;
   for (const Assumption& one : desired.assumptions)
@@ -77,20 +71,8 @@ std::vector<Span> assumed_endpoints(const Desired& desired) {
   return {places.begin(), places.end()};
 }
 
-}  // namespace
-
-Session::Session(const Desired& desired, World& world, const Arguments& arguments, Screen& screen)
-    : engine::Session(desired, machine_of(desired, world, screen), screen.progress(), limits_of(arguments)) {
-  if (screen.progress_mode() == render::ProgressMode::quiet) return;
-  ticks_ = std::make_unique<engine::Repeated>(std::chrono::seconds(1), [&world, &screen] {
-    screen.progress().tick(world.clock.now(), stop_notice());
-  });
-}
-
-bool is_pipeline_apply(const Arguments& arguments, const World& world) {
-  return arguments.command == "apply" && world.environment("CI") == "true";
-}
-
+/// Refuses a configuration that is not a clean commit if --require-clean is given, or in a pipeline if the
+/// configuration has a [git] table. In other pipelines it warns, and engine::check_committed() decides.
 Result<> check_clean(const Desired& desired, const Arguments& arguments, const World& world, Screen& screen) {
   const bool dirty = desired.revision.ends_with("-dirty");
   if (!dirty && !desired.revision.empty()) return {};
@@ -103,6 +85,21 @@ Result<> check_clean(const Desired& desired, const Arguments& arguments, const W
                                                "` is not in a git commit: commit it to a repository");
   if (pipeline && dirty) screen.talk("warning: " + differs + "; --require-clean makes this an error\n");
   return {};
+}
+
+}  // namespace
+
+Session::Session(const Desired& desired, World& world, const Arguments& arguments, Screen& screen)
+    : engine::Session(desired, machine_of(desired, world, screen), screen.progress(),
+                      {.parallel_hosts = arguments.parallelism}) {
+  if (screen.progress_mode() == render::ProgressMode::quiet) return;
+  ticks_ = std::make_unique<engine::Repeated>(std::chrono::seconds(1), [&world, &screen] {
+    screen.progress().tick(world.clock.now(), stop_notice());
+  });
+}
+
+bool is_pipeline_apply(const Arguments& arguments, const World& world) {
+  return arguments.command == "apply" && world.environment("CI") == "true";
 }
 
 std::optional<engine::Refusal> check_saved_commit(const Desired& desired, const Arguments& arguments,

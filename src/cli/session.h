@@ -47,11 +47,7 @@ inline bool reads_live_rows(const Arguments& arguments) {
 /// Whether this is `kiln apply` with CI=true.
 bool is_pipeline_apply(const Arguments& arguments, const World& world);
 
-/// Refuses a configuration that is not a clean commit if --require-clean is given, or in a pipeline if the
-/// configuration has a [git] table. In other pipelines it warns, and engine::check_committed() decides.
-Result<> check_clean(const Desired& desired, const Arguments& arguments, const World& world, Screen& screen);
-
-/// Applies check_clean() and engine::check_committed() to the configuration in a saved plan.
+/// Applies --require-clean and the rules for pipelines to the configuration in a saved plan.
 std::optional<engine::Refusal> check_saved_commit(const Desired& desired, const Arguments& arguments,
                                                   const World& world, Session& session, Screen& screen);
 

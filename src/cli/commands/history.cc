@@ -23,12 +23,6 @@ std::string take_newest(Arguments& arguments, const std::string& value) {
   return take_number(arguments.newest, value, kMostRuns);
 }
 
-/// A journal that is not there is an empty one.
-Result<engine::PastRuns> read_past(const std::string& path, const FileIo& files) {
-  KILN_TRY_ASSIGN(const std::optional<std::string> text, files.read_if_there(path));
-  return engine::read_journal(text.value_or(""));
-}
-
 /// The one whose id begins so.
 Result<engine::PastRun> find_run(const std::vector<engine::PastRun>& runs, const std::string& digits,
                                  const std::string& path) {
@@ -81,14 +75,15 @@ ExitCode run_history(Wanted& wanted, const Arguments& arguments, World& world, S
   if (!path) return screen.fail(ExitCode::failed, path.error().text());
   history.journal = *path;
   history.detailed = arguments.verbose || !arguments.run.empty();
-  Result<engine::PastRuns> past = read_past(history.journal, world.files);
-  if (!past) return screen.fail(ExitCode::failed, past.error().text());
-  history.unread = std::move(past->unread);
+  const Result<std::optional<std::string>> journal = world.files.read_if_there(history.journal);
+  if (!journal) return screen.fail(ExitCode::failed, journal.error().text());
+  engine::PastRuns past = engine::read_journal(journal->value_or(""));
+  history.unread = std::move(past.unread);
   if (arguments.run.empty()) {
-    history.runs = newest_first(past->runs, arguments.newest);
-    history.older = past->runs.size() - history.runs.size();
+    history.runs = newest_first(past.runs, arguments.newest);
+    history.older = past.runs.size() - history.runs.size();
   } else {
-    Result<engine::PastRun> run = find_run(past->runs, arguments.run, history.journal);
+    Result<engine::PastRun> run = find_run(past.runs, arguments.run, history.journal);
     if (!run) return screen.fail(ExitCode::failed, run.error().text());
     history.runs.push_back(std::move(*run));
   }
@@ -96,7 +91,7 @@ ExitCode run_history(Wanted& wanted, const Arguments& arguments, World& world, S
   if (!arguments.json) screen.result(render::history_text(history, screen.out_style()));
   if (arguments.run.empty() && !arguments.local) {
     Session session(wanted.desired, world, arguments, screen);
-    add_runs_of_others(wanted.desired, past->runs, session, arguments, history);
+    add_runs_of_others(wanted.desired, past.runs, session, arguments, history);
   }
   screen.result([&] { return render::history_elsewhere_text(history, screen.out_style()); },
                 [&] { return render::json_text(render::history_json(history)); });

@@ -256,10 +256,10 @@ ExitCode sync_provider(const Wanted& wanted, const Arguments& arguments, World& 
     const Result<> written = engine::correct_provider_rows(desired, std::move(found), !arguments.auto_approve,
                                                            session.seams(), session.limits());
     screen.progress().clear_for_result();
-    if (!written) {
-      screen.error("cannot correct the rows: " + written.error().text(), "run `kiln provider sync` again");
-      return written.error().code() == ErrorCode::precondition ? ExitCode::stale : ExitCode::failed;
-    }
+    if (!written)
+      return screen.fail(
+          written.error().code() == ErrorCode::precondition ? ExitCode::stale : ExitCode::failed,
+          "cannot correct the rows: " + written.error().text(), "run `kiln provider sync` again");
     screen.result("Corrected the rows of " + objects + ".\n");
   }
   if (stuck == 0) return ExitCode::done;
@@ -288,10 +288,9 @@ ExitCode run_provider_command(const Arguments& arguments, World& world, Screen& 
   const Result<std::string> text = !access     ? std::unexpected(access.error())
                                    : registers ? register_with_engine(wanted->desired, *access, given, world)
                                                : client_settings(wanted->desired, *access, arguments, world);
-  if (!text) {
-    screen.error(text.error().text(), "");
-    return text.error().code() == ErrorCode::precondition ? ExitCode::invalid : ExitCode::failed;
-  }
+  if (!text)
+    return screen.fail(text.error().code() == ErrorCode::precondition ? ExitCode::invalid : ExitCode::failed,
+                       text.error().text());
   screen.result(*text);
   return ExitCode::done;
 }

@@ -96,8 +96,7 @@ Result<checks::TestRun> run_on_testbeds(const Desired& desired, const std::vecto
 ExitCode run_test(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
   const auto stop = [&](const std::string& text, ExitCode code) {
     screen.findings({}, wanted.sources);
-    screen.error(text, "");
-    return code;
+    return screen.fail(code, text);
   };
   if (const Result<> writable = arguments.junit.empty() ? Result<>() : world.may_write(arguments.junit);
       !writable)

@@ -46,17 +46,15 @@ ExitCode run_trace(const Arguments& arguments, World& world, Screen& screen) {
   if (!wanted) return ExitCode::invalid;
   std::optional<checks::LiveRows> live;
   const Desired& desired = wanted->desired;
-  const std::optional<Desired> simulated =
-      wanted->whole ? std::optional(with_simulated_workloads(desired, *wanted->whole)) : std::nullopt;
+  const std::optional<Desired> simulated = with_simulated_workloads(*wanted);
   const auto testbed =
       testbed_for_trace(desired, simulated ? *simulated : desired, arguments, world, screen, live);
   if (!testbed) return screen.fail(ExitCode::failed, testbed.error().text());
   const Result<checks::ProbeResult> result =
       checks::trace(arguments.operands[0], arguments.operands[1], *service, **testbed);
-  if (!result) {
-    screen.error(result.error().text(), "");
-    return result.error().code() == ErrorCode::not_found ? ExitCode::usage : ExitCode::failed;
-  }
+  if (!result)
+    return screen.fail(result.error().code() == ErrorCode::not_found ? ExitCode::usage : ExitCode::failed,
+                       result.error().text());
   if (const auto rejected = (*testbed)->rejected_rows(); rejected)
     for (const health::RejectedRow& row : *rejected)
       screen.talk("warning: OVN rejects " + render::rejection_text(row) + '\n');

@@ -28,8 +28,7 @@ Result<std::vector<StepReport>> verify_sandbox(const Desired& simulated, const D
 ExitCode run_verify(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
   const RunInput& desired = wanted.desired;
   Session session(desired, world, arguments, screen);
-  const std::optional<Desired> simulated =
-      wanted.whole ? std::optional(with_simulated_workloads(desired, *wanted.whole)) : std::nullopt;
+  const std::optional<Desired> simulated = with_simulated_workloads(wanted);
   Result<std::vector<StepReport>> results = simulated
                                                 ? verify_sandbox(*simulated, desired, session)
                                                 : engine::verify(desired, session.seams(), session.limits());
