@@ -9,7 +9,6 @@
 #include "base/text.h"
 #include "render/picture.h"
 #include "render/plan_words.h"
-#include "render/report_css_page.h"
 
 namespace kiln::render {
 namespace {
@@ -20,22 +19,6 @@ std::string labelled_item(const char* tone, const char* label, const std::string
 
 }  // namespace
 
-std::string element(const char* name, const std::string& inner) {
-  return fmt::format("<{0}>{1}</{0}>\n", name, inner);
-}
-
-std::string message_html(std::string_view text) {
-  std::string html;
-  while (true) {
-    const std::size_t open = text.find('`');
-    const std::size_t close = open == std::string_view::npos ? open : text.find('`', open + 1);
-    if (close == std::string_view::npos) return html + markup_text(text);
-    html += fmt::format("{}<code>{}</code>", markup_text(text.substr(0, open)),
-                        markup_text(text.substr(open + 1, close - open - 1)));
-    text.remove_prefix(close + 1);
-  }
-}
-
 std::string verbatim_html(std::string text) {
   if (text.ends_with('\n')) text.pop_back();
   std::vector<std::string> lines = split(text, '\n');
@@ -45,10 +28,6 @@ std::string verbatim_html(std::string text) {
 
 std::string toned(const char* tone, const std::string& text) {
   return fmt::format("<span class=\"{}\">{}</span>", tone, markup_text(text));
-}
-
-std::string scrolled(const std::string& inner) {
-  return "<div class=\"scroll\" tabindex=\"0\">\n" + inner + "</div>\n";
 }
 
 std::string table_row(const std::vector<std::string>& texts, bool is_well) {
@@ -74,27 +53,22 @@ std::string change_title_html(Verb verb, const ResourceId& id) {
 }
 
 void Page::add(const std::string& heading, const std::string& inner) {
-  if (inner.empty()) return;
-  contents_ += fmt::format("<a href=\"#part{}\">{}</a>\n", ++parts_, heading);
-  body_ += fmt::format("<h2 id=\"part{}\">{}</h2>\n{}", parts_, heading, inner);
+  document_.sections.push_back({.title = heading, .blocks = {Figure{inner}}});
 }
 
 void Page::set_script(const std::string& script, const std::string& digest) {
-  script_ = element("script", script);
-  script_policy_ = "; script-src 'sha256-" + digest + '\'';
+  document_.script = script;
+  document_.script_digest = digest;
 }
 
 std::string Page::text(const std::string& cluster, const std::string& verdict, const char* tone,
                        const std::string& about) const {
-  return "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n"
-         "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
-         "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src "
-         "'unsafe-inline'" +
-         script_policy_ + "\">\n" + element("title", markup_text(cluster + ": " + verdict)) +
-         element("style", page::report_css) +
-         element("h1", markup_text(cluster) + ": " + toned(tone, verdict)) +
-         element("p", message_html(about)) + element("nav", contents_) + element("main", body_) + script_ +
-         "</html>\n";
+  Document document = document_;
+  document.cluster = cluster;
+  document.verdict = verdict;
+  document.tone = std::string_view(tone) == "good" ? Tone::good : Tone::bad;
+  document.about = about;
+  return draw_html(document);
 }
 
 void HtmlProblems::problem(const std::string& text) {

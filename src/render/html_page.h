@@ -1,33 +1,24 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "model/finding.h"
 #include "model/id.h"
 #include "model/state.h"
+#include "render/document/document.h"
+#include "render/document/draw.h"
 #include "survey/status.h"
 
 /// The parts that the pages of html.h share. Every function returns HTML.
 
 namespace kiln::render {
 
-/// `inner` is HTML already.
-std::string element(const char* name, const std::string& inner);
-
-/// Escapes a message and renders each pair of backticks as a code element. A backtick without a partner
-/// is kept.
-std::string message_html(std::string_view text);
-
 /// Escapes data, such as the content of a file, and keeps its line breaks and backticks.
 std::string verbatim_html(std::string text);
 
 /// Escapes the text. `tone` is "good", "warn" or "bad".
 std::string toned(const char* tone, const std::string& text);
-
-/// Lets content that is wider than a phone scroll by itself, with the keyboard too.
-std::string scrolled(const std::string& inner);
 
 /// A row of messages, for html_table().
 std::string table_row(const std::vector<std::string>& texts, bool is_well = true);
@@ -54,12 +45,10 @@ class Page {
   std::string text(const std::string& cluster, const std::string& verdict, const char* tone,
                    const std::string& about) const;
 
+  const std::vector<Section>& sections() const { return document_.sections; }
+
  private:
-  int parts_ = 0;
-  std::string contents_;
-  std::string body_;
-  std::string script_;
-  std::string script_policy_;
+  Document document_;
 };
 
 /// The list at the top of a page. Problems come before warnings, whatever the order of the calls.

@@ -1,6 +1,7 @@
 #include "render/table.h"
 
 #include <algorithm>
+#include <cctype>
 #include <numeric>
 
 #include "base/assert.h"
@@ -58,7 +59,9 @@ std::vector<std::size_t> Table::widths(const Style& style, std::size_t indent) c
 std::string Table::text(const Style& style, std::size_t indent) const {
   const std::vector<std::size_t> columns = widths(style, indent);
   std::vector<Cell> heading;
-  for (const std::string& name : headings_) heading.emplace_back(name, Tone::dim);
+  for (const std::string& name : headings_)
+    for (char& letter : heading.emplace_back(name, Tone::dim).text)
+      letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
   std::string lines = line_of(heading, columns, style, indent);
   for (const auto& row : rows_) lines += line_of(row, columns, style, indent);
   return lines;

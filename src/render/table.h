@@ -25,7 +25,9 @@ class Table {
   /// As many cells as headings.
   void row(std::vector<Cell> cells);
   bool empty() const { return rows_.empty(); }
-  /// Lines, each begun with `indent` spaces.
+  const std::vector<std::string>& headings() const { return headings_; }
+  const std::vector<std::vector<Cell>>& rows() const { return rows_; }
+  /// Lines, each begun with `indent` spaces. The headings are in capitals.
   std::string text(const Style& style, std::size_t indent) const;
 
  private:
