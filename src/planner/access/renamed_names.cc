@@ -37,8 +37,8 @@ RenamedNames::RenamedNames(const Plan& plan) {
     if (change.verb != Verb::update) continue;
     const auto name = std::ranges::find(change.attributes, "name", &AttributeChange::path);
     if (name == change.attributes.end() || !name->from || !name->to) continue;
-    const std::string from = to_text(*name->from);
-    const std::string to = to_text(*name->to);
+    const std::string from = kiln::to_text(*name->from);
+    const std::string to = kiln::to_text(*name->to);
     if (kind == catalog::logical_switch_port().name || kind == catalog::logical_router_port().name)
       names_['"' + from] = to;
     if (kind == catalog::address_set().name) names_['$' + from] = to;

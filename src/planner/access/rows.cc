@@ -60,14 +60,14 @@ std::string key_of_attribute(const RowKind* kind, const std::string& path) {
 std::vector<std::string> side_of_attribute(const std::optional<AttributeValue>& value) {
   if (!value) return {};
   const auto* text = std::get_if<std::string>(&*value);
-  return {text == nullptr ? to_text(*value) : toml_string(*text)};
+  return {text == nullptr ? kiln::to_text(*value) : toml_string(*text)};
 }
 
 /// The backends of a virtual address as a set; any other value as it is.
 AttributeChange with_backend_sets(AttributeChange attribute) {
   for (std::optional<AttributeValue>* value : {&attribute.from, &attribute.to})
     if (*value && attribute.path.starts_with("vips:")) {
-      const std::vector<std::string> backends = split(to_text(**value), ',');
+      const std::vector<std::string> backends = split(kiln::to_text(**value), ',');
       *value = std::set<std::string>(backends.begin(), backends.end());
     }
   return attribute;
@@ -229,7 +229,7 @@ class RowReview {
   bool creation_opens(const RowKind& kind, const Change& change) const {
     const auto value = [&](std::string_view path) {
       const auto found = std::ranges::find(change.attributes, path, &AttributeChange::path);
-      return found == change.attributes.end() || !found->to ? "" : to_text(*found->to);
+      return found == change.attributes.end() || !found->to ? "" : kiln::to_text(*found->to);
     };
     if (&kind == &catalog::logical_switch_port()) {
       const std::string type = value("type");
@@ -287,7 +287,7 @@ class RowReview {
   bool follows_rename(const Change& change, const AttributeChange& attribute) const {
     if (review_.renamed.empty() || !attribute.from || !attribute.to) return false;
     if (attribute.path == "peer" || attribute.path == "options:router-port")
-      return review_.renamed.port(to_text(*attribute.from)) == to_text(*attribute.to);
+      return review_.renamed.port(kiln::to_text(*attribute.from)) == kiln::to_text(*attribute.to);
     return !change.shorthand.empty() && change.id.own_name().starts_with("peer.") &&
            (attribute.path == "networks" || attribute.path == "nexthop");
   }
