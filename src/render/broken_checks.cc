@@ -1,13 +1,10 @@
 #include "render/broken_checks.h"
 
-#include <algorithm>
-#include <cstddef>
 #include <span>
+#include <string>
+#include <utility>
 
 #include "base/text.h"
-#include "render/line.h"
-#include "render/markdown.h"
-#include "render/picture.h"
 
 namespace kiln::render {
 namespace {
@@ -21,40 +18,21 @@ std::string broken_checks_sentence(const BrokenChecks& broken) {
          ", so `kiln apply` will refuse it:";
 }
 
-std::span<const StepReport> listed_checks(const BrokenChecks& broken) {
-  return broken ? std::span(*broken) : std::span<const StepReport>();
-}
-
 }  // namespace
 
-std::string broken_checks_text(const BrokenChecks& broken, const Style& style) {
-  std::string text = hanging("", one_line(broken_checks_sentence(broken)), style,
-                             broken && broken->empty() ? Tone::good : Tone::bad);
-  for (const StepReport& check : listed_checks(broken)) {
-    text += hanging("  " + std::string(style.cross()) + ' ', one_line(check.title), style, Tone::bad);
-    for (const std::string& line : split(check.text, '\n')) text += hanging("      ", one_line(line), style);
+Section broken_checks_section(const BrokenChecks& broken, const Style& style) {
+  const Paragraph sentence{broken_checks_sentence(broken),
+                           broken && broken->empty() ? Tone::good : Tone::bad};
+  List list;
+  for (const StepReport& check : broken ? std::span(*broken) : std::span<const StepReport>()) {
+    list.items.push_back({.label = std::string(style.cross()) + ' ', .text = check.title, .tone = Tone::bad});
+    for (const std::string& line : split(check.text, '\n'))
+      list.items.back().below.push_back({.text = line, .indent = 6});
   }
-  return text;
-}
-
-std::string broken_checks_markdown(const BrokenChecks& broken) {
-  constexpr std::size_t kShownChecks = 20;
-  const std::span<const StepReport> checks = listed_checks(broken);
-  std::string text = "**" + plain(broken_checks_sentence(broken)) + "**\n\n";
-  for (const StepReport& check : checks.first(std::min(checks.size(), kShownChecks)))
-    text += "- " + plain(check.title) + ": " + plain(check.text.substr(0, check.text.find('\n'))) + '\n';
-  if (checks.size() > kShownChecks)
-    text += "- and " + std::to_string(checks.size() - kShownChecks) + " more\n";
-  return checks.empty() ? text : text + '\n';
-}
-
-std::string broken_checks_html(const BrokenChecks& broken) {
-  std::string items;
-  for (const StepReport& check : listed_checks(broken))
-    items += "<li class=\"bad\">" + markup_text(check.title + ": " + join(split(check.text, '\n'), "; ")) +
-             "</li>\n";
-  return "<p>" + markup_text(broken_checks_sentence(broken)) + "</p>\n" +
-         (items.empty() ? "" : "<ul>\n" + items + "</ul>\n");
+  return {.title = "Checks",
+          .blocks = {sentence, std::move(list)},
+          .text_title = TextTitle::hidden,
+          .ends_text = true};
 }
 
 }  // namespace kiln::render

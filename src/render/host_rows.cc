@@ -69,6 +69,16 @@ int rank_of_host(const HostName& host) {
   return host == kCluster ? 2 : host == kController ? 1 : 0;
 }
 
+std::string hosts_label(const std::vector<HostName>& hosts, const Answers& answers) {
+  std::vector<std::string> names;
+  for (const HostName& host : hosts) names.push_back(one_line(host_text(host)));
+  std::string label = name_ranges(std::move(names));
+  const bool is_all =
+      hosts.size() > 1 && hosts.size() == answers.total &&
+      std::ranges::all_of(hosts, [](const HostName& host) { return rank_of_host(host) == 0; });
+  return is_all && width_of(label) > kWidestLabel ? fmt::format("all {} nodes", hosts.size()) : label;
+}
+
 }  // namespace
 
 std::vector<HostRow> resource_rows(const ChangeList& changes, std::size_t most_names) {
@@ -119,18 +129,8 @@ void sort_by_hosts(std::vector<HostRow>& rows) {
   });
 }
 
-std::string hosts_label(const std::vector<HostName>& hosts, const Answers& answers) {
-  std::vector<std::string> names;
-  for (const HostName& host : hosts) names.push_back(one_line(host_text(host)));
-  std::string label = name_ranges(std::move(names));
-  const bool is_all =
-      hosts.size() > 1 && hosts.size() == answers.total &&
-      std::ranges::all_of(hosts, [](const HostName& host) { return rank_of_host(host) == 0; });
-  return is_all && width_of(label) > kWidestLabel ? fmt::format("all {} nodes", hosts.size()) : label;
-}
-
-std::string host_rows_text(const std::vector<HostRow>& rows, const Answers& answers, std::size_t indent,
-                           const Style& style) {
+std::vector<ListItem> host_items(const std::vector<HostRow>& rows, const Answers& answers,
+                                 std::size_t indent) {
   std::vector<std::string> labels;
   std::size_t column = 0;
   for (const HostRow& one : rows) {
@@ -138,36 +138,58 @@ std::string host_rows_text(const std::vector<HostRow>& rows, const Answers& answ
     if (const std::size_t width = width_of(labels.back()); width <= kWidestLabel)
       column = std::max(column, width);
   }
-  const std::string margin(indent, ' ');
-  std::string text;
+  std::vector<ListItem> items;
   for (std::size_t at = 0; at < rows.size(); ++at) {
     const bool fits = width_of(labels[at]) <= kWidestLabel;
-    if (!fits && (at == 0 || labels[at - 1] != labels[at])) text += hanging(margin, labels[at] + ':', style);
-    std::string first = margin + pad(fits ? labels[at] : "", column) + "  ";
-    const bool has_symbol = rows[at].verb != Verb::none;
-    const std::string blank(width_of(first) + (has_symbol ? 2 : 0), ' ');
-    if (has_symbol) first += verb_symbol(rows[at].verb, style) + ' ';
-    text += first + hanging(blank, rows[at].text, style).substr(blank.size()) + rows[at].below;
+    if (!fits && (at == 0 || labels[at - 1] != labels[at]))
+      items.push_back({.text = labels[at] + ':', .indent = indent});
+    (fits ? items : items.back().below)
+        .push_back(
+            {.label = pad(fits ? labels[at] : "", column + 2), .text = rows[at].text, .indent = indent});
+  }
+  return items;
+}
+
+std::string host_rows_text(const std::vector<HostRow>& rows, const Answers& answers, const Style& style) {
+  std::string text;
+  auto row = rows.begin();
+  const auto add = [&](const ListItem& item) {
+    const std::string blank(width_of(item.label) + 4, ' ');
+    text += "  " + item.label + verb_symbol(row->verb, style) + ' ' +
+            hanging(blank, item.text, style).substr(blank.size()) + row->below;
+    ++row;
+  };
+  for (const ListItem& item : host_items(rows, answers, 2)) {
+    if (item.below.empty())
+      add(item);
+    else
+      text += hanging("  ", item.text, style);
+    std::ranges::for_each(item.below, add);
   }
   return text;
 }
 
-std::string verb_symbol(Verb verb, const Style& style) {
+Table::Cell verb_sign(Verb verb) {
   switch (verb) {
     case Verb::none:
       return " ";
     case Verb::create:
-      return style.paint(Tone::good, "+");
+      return {"+", Tone::good};
     case Verb::update:
-      return style.paint(Tone::warn, "~");
+      return {"~", Tone::warn};
     case Verb::replace:
-      return style.paint(Tone::warn, ">");
+      return {">", Tone::warn};
     case Verb::remove:
-      return style.paint(Tone::bad, "-");
+      return {"-", Tone::bad};
     case Verb::defer:
-      return style.paint(Tone::warn, "!");
+      return {"!", Tone::warn};
   }
   return " ";
+}
+
+std::string verb_symbol(Verb verb, const Style& style) {
+  const Table::Cell sign = verb_sign(verb);
+  return style.paint(sign.tone, sign.text);
 }
 
 }  // namespace kiln::render

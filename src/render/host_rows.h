@@ -5,8 +5,10 @@
 #include <vector>
 
 #include "model/plan.h"
+#include "render/document/document.h"
 #include "render/plan_summary.h"
 #include "render/style.h"
+#include "render/table.h"
 
 /// Lines of a plan that each apply to several hosts: "n1..n47  + chassis, client".
 
@@ -31,14 +33,15 @@ std::vector<HostRow> merge_rows(const std::vector<HostRow>& rows);
 /// Sorts rows of nodes first, the largest group on top, then those of the local machine and of the cluster.
 void sort_by_hosts(std::vector<HostRow>& rows);
 
-/// "n1..n47, n49", or "all 50 nodes" where that replaces a long list.
-std::string hosts_label(const std::vector<HostName>& hosts, const Answers& answers);
-
-/// The rows with their hosts in one column. A list of hosts that is too long for it gets its own line.
-std::string host_rows_text(const std::vector<HostRow>& rows, const Answers& answers, std::size_t indent,
-                           const Style& style);
+/// The rows with their hosts in one column: "n1..n47, n49", or "all 50 nodes" where that replaces a long
+/// list. A list of hosts that is too long for the column becomes an item, with its rows below it.
+std::vector<ListItem> host_items(const std::vector<HostRow>& rows, const Answers& answers,
+                                 std::size_t indent);
+/// The same as lines, with the verbs and the lines below each row.
+std::string host_rows_text(const std::vector<HostRow>& rows, const Answers& answers, const Style& style);
 
 /// One of + ~ > - ! in the colour of the verb.
+Table::Cell verb_sign(Verb verb);
 std::string verb_symbol(Verb verb, const Style& style);
 
 }  // namespace kiln::render

@@ -7,7 +7,7 @@
 #include "model/plan.h"
 #include "model/spec.h"
 #include "render/graphviz.h"
-#include "render/plan_summary.h"
+#include "render/plan_text.h"
 #include "survey/port_list.h"
 #include "survey/status.h"
 
@@ -15,12 +15,10 @@
 
 namespace kiln::render {
 
-/// Shows problems and diffs first, then the picture, the steps and, unless `status` is null, the observed
-/// state. `reachability` is the HTML of that section, or "".
+/// plan_document() with a picture and, unless `status` is null, the observed state.
 std::string plan_html(const Plan& plan, const Answers& answers, const Desired& desired,
                       const survey::Status* status, const std::string& made_at,
-                      const std::string& reachability = "", const std::string& broken_checks = "",
-                      const Graphviz& graphviz = {});
+                      const PlanOptions& options = {}, const Graphviz& graphviz = {});
 
 std::string status_html(const survey::Status& status, const Desired& desired, const std::string& made_at,
                         const std::string& reachability = "",

@@ -19,13 +19,6 @@ std::string labelled_item(const char* tone, const char* label, const std::string
 
 }  // namespace
 
-std::string verbatim_html(std::string text) {
-  if (text.ends_with('\n')) text.pop_back();
-  std::vector<std::string> lines = split(text, '\n');
-  for (std::string& line : lines) line = markup_text(line);
-  return "<code>" + join(lines, "<br>") + "</code>";
-}
-
 std::string toned(const char* tone, const std::string& text) {
   return fmt::format("<span class=\"{}\">{}</span>", tone, markup_text(text));
 }

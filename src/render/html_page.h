@@ -14,9 +14,6 @@
 
 namespace kiln::render {
 
-/// Escapes data, such as the content of a file, and keeps its line breaks and backticks.
-std::string verbatim_html(std::string text);
-
 /// Escapes the text. `tone` is "good", "warn" or "bad".
 std::string toned(const char* tone, const std::string& text);
 

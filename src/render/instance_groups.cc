@@ -6,6 +6,8 @@
 #include <cctype>
 #include <cstddef>
 #include <map>
+#include <ranges>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -14,6 +16,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "model/finding.h"
 #include "planner/access/address_owners.h"
 #include "render/name_ranges.h"
 
@@ -22,109 +25,100 @@ namespace {
 
 using AddressOwners = std::map<std::string, AddressOwner>;
 
-/// A change in these words changes the meaning of a rule, so they are never an instance.
+/// A change in these words changes the meaning of a rule, even in an instance that has such a name.
 constexpr std::string_view kRuleWords[] = {
-    "all",     "allow", "any",    "arp",   "audit", "dns",     "drop",   "dst",  "egress", "enforce",
-    "false",   "from",  "icmp",   "icmp4", "icmp6", "ingress", "inport", "ip",   "ip4",    "ip6",
-    "outport", "pass",  "reject", "sctp",  "src",   "tcp",     "to",     "true", "udp"};
-
-/// A guess at the instance of a change.
-struct InstanceGuess {
-  std::string instance;  ///< "" if the change is compared as it is
-  std::size_t name = 0;  ///< in Comparable::names
-  std::size_t words = 0;
-  bool is_prefix = false;  ///< letters may follow it, as in "acmeapp"
-  std::string key = {};    ///< equal for the changes of a group
-};
+    "all",  "allow",  "any",       "arp",   "audit",   "auto", "discard", "dnat",    "dns",     "drop",
+    "dst",  "egress", "enforce",   "false", "from",    "icmp", "icmp4",   "icmp6",   "ingress", "inport",
+    "ip",   "ip4",    "ip6",       "none",  "outport", "pass", "reject",  "related", "reroute", "sctp",
+    "snat", "src",    "stateless", "tcp",   "to",      "true", "udp"};
 
 bool is_name_letter(char letter) {
   return std::isalnum(static_cast<unsigned char>(letter)) != 0;
 }
 
-/// The position of the instance as whole words. OVN's names have `_` for `-`.
-std::size_t find_instance(std::string_view text, const InstanceGuess& guess, std::size_t from = 0) {
-  const std::string_view instance = guess.instance;
-  const auto folded = [](char letter) { return letter == '_' ? '-' : letter; };
-  for (std::size_t at = from; at + instance.size() <= text.size(); ++at) {
-    const std::size_t end = at + instance.size();
-    if ((at == 0 || !is_name_letter(text[at - 1])) &&
-        (end == text.size() || !is_name_letter(text[end]) ||
-         (guess.is_prefix && std::isalpha(static_cast<unsigned char>(text[end])) != 0)) &&
-        std::ranges::equal(text.substr(at, instance.size()), instance, {}, folded, folded))
-      return at;
-  }
-  return std::string_view::npos;
+/// OVN's names have `_` for `-`.
+std::string hyphenated(std::string name) {
+  std::ranges::replace(name, '_', '-');
+  return name;
 }
 
-std::string without_instance(const std::string& text, const InstanceGuess& guess,
-                             const AddressOwners& owners) {
-  const auto has_instance = [&](const std::string& name) {
-    return find_instance(name, guess) != std::string::npos;
-  };
-  std::string named;
-  std::size_t done = 0;
-  for (const std::string_view address :
-       owners.empty() ? std::vector<std::string_view>() : planner::addresses_in(text)) {
-    const auto owner = owners.find(std::string(address));
-    if (owner == owners.end() || !std::ranges::all_of(owner->second.names, has_instance)) continue;
-    const auto at = static_cast<std::size_t>(address.data() - text.data());
-    named += text.substr(done, at - done) + '\1' + owner->second.relation + ' ' +
-             join(owner->second.names, " ") + '\1';
-    done = at + address.size();
+/// Writes the values of a change as they would be in any instance of its module.
+class InstanceEraser {
+ public:
+  /// `instances` has the hyphenated names of all instances that the plan knows.
+  InstanceEraser(const Comparable& change, const std::set<std::string>& instances,
+                 const AddressOwners& owners)
+      : instances_(instances), owners_(owners) {
+    const std::vector<std::string> path = split(hyphenated(change.span.file.instance()), '/');
+    for (std::size_t depth = 0; depth < path.size(); ++depth)
+      add(path[depth], '\2' + std::to_string(depth) + '\2');
+    // "${name}app" has the instance within a word. Only the object's own name is known to be made so.
+    std::string own = hyphenated(change.name.substr(0, change.name.find_first_of("/.")));
+    if (const std::size_t at = own.find(path.back()); at != std::string::npos && erase_names(own) == own)
+      add(own, own.substr(0, at) + '\2' + own.substr(at + path.back().size()));
   }
-  named += text.substr(done);
-  for (std::size_t at = 0; (at = find_instance(named, guess, at)) != std::string::npos; ++at)
-    named.replace(at, guess.instance.size(), 1, '\2');
-  return named;
-}
 
-/// The words of a name. A number belongs to the word before it: "tenant-07".
-std::vector<std::pair<std::size_t, std::size_t>> word_bounds(const std::string& name) {
-  std::vector<std::pair<std::size_t, std::size_t>> words;
-  for (std::size_t at = 0; at < name.size(); ++at) {
-    if (!is_name_letter(name[at])) continue;
-    const bool starts = at == 0 || !is_name_letter(name[at - 1]);
-    if (starts && std::isalpha(static_cast<unsigned char>(name[at])) != 0)
-      words.emplace_back(at, at + 1);
-    else if (!words.empty())
-      words.back().second = at + 1;
-  }
-  return words;
-}
-
-/// The instances of modules that a name has; otherwise each run of a few words, the shortest first.
-std::vector<InstanceGuess> instance_guesses(const Comparable& change) {
-  constexpr std::size_t kMostWords = 3;
-  std::vector<InstanceGuess> guesses;
-  for (const std::string& instance : split(change.instance, '/'))
-    for (std::size_t name = 0; name < change.names.size(); ++name) {
-      const std::string& text = change.names[name];
-      const bool is_word = find_instance(text, {.instance = instance}) != std::string::npos;
-      if (std::ranges::count(kRuleWords, instance) == 0 && (is_word || text.starts_with(instance)))
-        guesses.push_back({.instance = instance, .name = name, .words = 1, .is_prefix = !is_word});
+  /// An address that only the instance's objects have becomes its relation to them.
+  [[nodiscard]] std::string erase(const std::string& text) const {
+    const auto is_own = [&](const std::string& name) { return erase_names(name) != name; };
+    std::string erased;
+    std::size_t done = 0;
+    for (const std::string_view address : planner::addresses_in(text)) {
+      const auto at = static_cast<std::size_t>(address.data() - text.data());
+      erased += erase_names(text.substr(done, at - done));
+      done = at + address.size();
+      const auto owner = owners_.find(std::string(address));
+      if (owner != owners_.end() && std::ranges::all_of(owner->second.names, is_own))
+        erased += fmt::format("\1{} {} {}\1", address.contains(':') ? "IPv6" : "IPv4", owner->second.relation,
+                              erase_names(join(owner->second.names, " ")));
+      else
+        erased += address;
     }
-  if (!guesses.empty()) return guesses;
-  for (std::size_t name = 0; name < change.names.size(); ++name) {
-    const auto words = word_bounds(change.names[name]);
-    for (std::size_t first = 0; first < words.size(); ++first)
-      for (std::size_t last = first; last < std::min(words.size(), first + kMostWords); ++last) {
-        std::string run =
-            change.names[name].substr(words[first].first, words[last].second - words[first].first);
-        if (std::ranges::count(kRuleWords, run) > 0) continue;
-        guesses.push_back({.instance = std::move(run), .name = name, .words = last - first + 1});
-      }
+    return erased + erase_names(text.substr(done));
   }
-  std::ranges::stable_sort(guesses, {}, &InstanceGuess::words);
-  if (guesses.empty()) guesses.emplace_back();
-  return guesses;
-}
 
-std::string key_without_instance(const Comparable& change, const InstanceGuess& guess,
+ private:
+  /// A number or a word of a rule could mean something else.
+  void add(const std::string& name, std::string placeholder) {
+    if (name.find_first_not_of("0123456789-") != std::string::npos &&
+        std::ranges::count(kRuleWords, name) == 0)
+      placeholders_[name] = std::move(placeholder);
+  }
+
+  /// The longest name counts, so "shop-eu-web" has no placeholder for `shop` if `shop-eu` is an instance too.
+  [[nodiscard]] std::string erase_names(const std::string& text) const {
+    const std::string words = hyphenated(text) + ' ';
+    std::string erased;
+    for (std::size_t at = 0; at < text.size();) {
+      std::size_t length = 0;
+      for (std::size_t end = at; is_name_letter(words[end]) || (end > at && words[end] == '-');) {
+        if (is_name_letter(words[++end])) continue;
+        const std::string name = words.substr(at, end - at);
+        if (length == 0 || instances_.contains(name) || placeholders_.contains(name)) length = end - at;
+      }
+      length = std::max<std::size_t>(length, 1);
+      const auto found = placeholders_.find(words.substr(at, length));
+      erased += found == placeholders_.end() ? text.substr(at, length) : found->second;
+      at += length;
+    }
+    return erased;
+  }
+
+  const std::set<std::string>& instances_;
+  const AddressOwners& owners_;
+  std::map<std::string, std::string> placeholders_;
+};
+
+std::string key_without_instance(const Comparable& change, const std::set<std::string>& instances,
                                  const AddressOwners& owners) {
+  std::vector<std::vector<std::string>> fields = change.fields;
+  if (!change.span.file.instance().empty()) {
+    const InstanceEraser eraser(change, instances, owners);
+    for (std::vector<std::string>& field : fields)
+      for (std::string& text : field) text = eraser.erase(text);
+  }
   std::string key;
-  for (std::vector<std::string> field : change.fields) {
-    if (!guess.instance.empty())
-      for (std::string& text : field) text = without_instance(text, guess, owners);
+  for (std::vector<std::string>& field : fields) {
     std::ranges::sort(field);
     for (const std::string& text : field) key += std::to_string(text.size()) + ':' + text;
     key += ';';
@@ -159,73 +153,39 @@ std::string outline_of(const Comparable& change) {
   return outline;
 }
 
-/// The line of the module or, without one, what the first two fields have apart from the instance.
-std::string origin_of(const Comparable& change, const InstanceGuess& guess) {
-  if (!change.source.empty()) return change.source;
-  Comparable head = change;
-  head.fields.resize(std::min<std::size_t>(head.fields.size(), 2));
-  return key_without_instance(head, guess, {});
+/// The line of the module or, without one, the first two fields without their numbers.
+std::string origin_of(const Comparable& change) {
+  if (!change.span.file.instance().empty())
+    return fmt::format("{}:{}", change.span.file.text(), change.span.line);
+  std::string head;
+  for (const std::vector<std::string>& field : change.fields | std::views::take(2))
+    head += join(field, " ") + ';';
+  return without_digits(head);
 }
 
-constexpr std::size_t kMostOfOrigin = 3;
-constexpr std::size_t kMostOfOutline = 2;
+struct RankedGroup {
+  InstanceGroup members;
+  std::string shape;
+  std::string outline;
+  std::string origin;
+  bool is_repeat = false;
+};
 
-using KeyCounts = std::unordered_map<std::string, std::size_t>;
-
-/// The guess that most changes share, among the shortest that any other change shares. A longer one would
-/// let a rule for t17-db pass as one of the same rules for every t*-web.
-const InstanceGuess& best_guess(const std::vector<InstanceGuess>& guesses, const KeyCounts& counts) {
-  const InstanceGuess* best = &guesses.front();
-  for (const InstanceGuess& guess : guesses) {
-    if (guess.words > best->words && counts.at(best->key) > 1) break;
-    if (counts.at(guess.key) > counts.at(best->key)) best = &guess;
-  }
-  return *best;
-}
-
-}  // namespace
-
-std::vector<InstanceGroup> group_by_instance(const std::vector<Comparable>& changes,
-                                             const AddressOwners& owners) {
-  std::vector<std::vector<InstanceGuess>> guesses;
-  KeyCounts counts;
-  for (const Comparable& change : changes)
-    for (InstanceGuess& guess : guesses.emplace_back(instance_guesses(change))) {
-      guess.key = key_without_instance(change, guess, owners);
-      ++counts[guess.key];
-    }
-  struct Found {
-    std::vector<std::pair<std::string, std::size_t>> members;  // with their names
-    std::string shape;
-    std::string outline;
-    std::string origin;
-    bool is_repeat = false;
-  };
-  std::vector<Found> found;
-  KeyCounts positions;
-  KeyCounts shapes;
-  for (std::size_t at = 0; at < changes.size(); ++at) {
-    const InstanceGuess& guess = best_guess(guesses[at], counts);
-    const auto [position, is_new] = positions.try_emplace(guess.key, found.size());
-    if (is_new)
-      found.push_back({.members = {},
-                       .shape = without_digits(guess.key),
-                       .outline = outline_of(changes[at]),
-                       .origin = origin_of(changes[at], guess)});
-    Found& group = found[position->second];
-    group.members.emplace_back(changes[at].names.empty() ? "" : changes[at].names[guess.name], at);
-    ++shapes[group.shape];
-  }
-  // Many groups with one origin, or with one outline, are one common change whose values differ between the
-  // instances. After its first few groups, such a change waits for all others.
+/// Many groups with one origin, or with one outline, are one common change whose values differ between the
+/// instances. After its first few groups, such a change waits for all others. This only sets the order.
+void put_odd_groups_first(std::vector<RankedGroup>& groups) {
+  constexpr std::size_t kMostOfOrigin = 3;
+  constexpr std::size_t kMostOfOutline = 2;
   using Counts = std::map<std::pair<std::string, std::size_t>, std::size_t>;
   Counts origins;
   Counts outlines;
-  for (const Found& group : found) {
+  std::unordered_map<std::string, std::size_t> shapes;
+  for (const RankedGroup& group : groups) {
     ++origins[{group.origin, group.members.size()}];
     ++outlines[{group.outline, group.members.size()}];
+    shapes[group.shape] += group.members.size();
   }
-  std::ranges::stable_sort(found, {}, [&](const Found& group) {
+  std::ranges::stable_sort(groups, {}, [&](const RankedGroup& group) {
     const std::size_t size = group.members.size();
     const std::size_t of_origin = origins.at({group.origin, size});
     return std::tuple(size, of_origin > kMostOfOrigin ? of_origin : 0, outlines.at({group.outline, size}),
@@ -233,21 +193,47 @@ std::vector<InstanceGroup> group_by_instance(const std::vector<Comparable>& chan
   });
   origins.clear();
   outlines.clear();
-  for (Found& group : found) {
+  for (RankedGroup& group : groups) {
     const std::size_t size = group.members.size();
     const std::size_t of_origin = ++origins[{group.origin, size}];
     const std::size_t of_outline = ++outlines[{group.outline, size}];
     group.is_repeat = of_origin > kMostOfOrigin || of_outline > kMostOfOutline;
   }
-  std::ranges::stable_sort(found, {}, &Found::is_repeat);
+  std::ranges::stable_sort(groups, {}, &RankedGroup::is_repeat);
+}
+
+}  // namespace
+
+std::vector<InstanceGroup> group_by_instance(const std::vector<Comparable>& changes,
+                                             const AddressOwners& owners) {
+  std::set<std::string> instances;
+  for (const Comparable& change : changes)
+    for (const std::string& name : split(change.span.file.instance(), '/'))
+      instances.insert(hyphenated(name));
+  std::vector<RankedGroup> ranked;
+  std::unordered_map<std::string, std::size_t> positions;
+  std::unordered_map<std::string, std::size_t> repeats;  // within one instance
+  for (std::size_t at = 0; at < changes.size(); ++at) {
+    const std::string& instance = changes[at].span.file.instance();
+    const std::string origin = origin_of(changes[at]);
+    const std::string key = key_without_instance(changes[at], instances, owners);
+    const std::string group =
+        instance.empty() ? std::to_string(at)
+                         : fmt::format("{} {} {}", origin, ++repeats[instance + ' ' + origin + key], key);
+    const auto [position, is_new] = positions.try_emplace(group, ranked.size());
+    if (is_new)
+      ranked.push_back({.members = {},
+                        .shape = without_digits(key),
+                        .outline = outline_of(changes[at]),
+                        .origin = origin});
+    ranked[position->second].members.push_back(at);
+  }
+  put_odd_groups_first(ranked);
   std::vector<InstanceGroup> groups;
-  for (Found& one : found) {
-    std::ranges::stable_sort(one.members, natural_less, &std::pair<std::string, std::size_t>::first);
-    InstanceGroup& group = groups.emplace_back();
-    for (auto& [name, at] : one.members) {
-      group.members.push_back(at);
-      group.names.push_back(std::move(name));
-    }
+  for (RankedGroup& group : ranked) {
+    std::ranges::stable_sort(group.members, natural_less,
+                             [&](std::size_t at) { return changes[at].span.file.instance(); });
+    groups.push_back(std::move(group.members));
   }
   return groups;
 }

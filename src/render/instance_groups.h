@@ -5,36 +5,33 @@
 #include <string>
 #include <vector>
 
+#include "base/diag.h"
 #include "model/finding.h"
 
-/// Finds the changes that are equal apart from their instance, such as a tenant. Text, Markdown and HTML all
-/// group by this.
+/// Finds the changes that are equal in several instances of a module.
 
 namespace kiln::render {
 
 struct Comparable {
-  std::vector<std::string> names;  ///< the instance is a part of one of these: "t07-db"
-  std::string instance;            ///< the instance of a module, or "" if it is not known
+  std::string name;  ///< of the object that changes
+  Span span;         ///< has the module and the instance
   /// Everything that must be equal. The order within a field does not matter.
   std::vector<std::vector<std::string>> fields;
-  std::string source = {};  ///< equal for the changes that one line of a module makes; "" if it is not known
 };
 
-struct InstanceGroup {
-  std::vector<std::size_t> members;  ///< positions in the input, in the natural order of `names`
-  std::vector<std::string> names;    ///< for each member, the name that has its instance
-};
+/// Positions in the input, in the natural order of their instances, which all differ.
+using InstanceGroup = std::vector<std::size_t>;
 
-/// Two changes are in one group if their fields are equal after one part of the name is replaced everywhere,
-/// and the addresses that only this instance owns are replaced by their relation to the owner. Numbers and
-/// all other names and addresses must be the same.
+/// Two changes are in one group if one line of a module makes them, and their fields are equal apart from the
+/// name of each instance and the addresses that only its objects have. A change without an instance, such as
+/// the deletion of an object, is never grouped.
 ///
 /// The smallest groups come first. Among groups of one size, those come last that differ from many others
 /// only in names, numbers and addresses, and all but two of those follow the larger groups.
 std::vector<InstanceGroup> group_by_instance(const std::vector<Comparable>& changes,
                                              const std::map<std::string, AddressOwner>& owners);
 
-/// "the same in t02-db..t20-db (20 in all)" has every name but the first. "" for a single name. Unless the
+/// "the same in t02..t20 (20 in all)" has every name but the first. "" for a single name. Unless the
 /// values `are_identical`, it says that each has its own.
 std::string other_instances_text(const std::vector<std::string>& names, bool are_identical);
 

@@ -126,11 +126,12 @@ TEST(HtmlPage, plan_starts_with_problems_and_changes) {
   for (Change& change : plan.changes)
     if (change.verb == Verb::defer) change.why = "n3 is off";
   const std::string html = page_of_plan(plan);
-  EXPECT_THAT(page_headings(html), testing::ElementsAre("Problems", "Risks", "Changes", "Picture", "Steps"));
-  EXPECT_THAT(texts_between(problems_section(html), "\">", "</li>"),
-              testing::ElementsAre("problem:</span> northd/n1 on n1: ovn-northd is paused<br>fix: resume it",
-                                   "deferred:</span> database/n3/nb and 1 more: n3 is off",
-                                   "warning:</span> a warning"));
+  EXPECT_THAT(page_headings(html),
+              testing::ElementsAre("Warnings", "Health problems (configured, but not working)", "Risks",
+                                   "Deferred", "Changes", "Picture", "Steps"));
+  for (const char* part : {"warning:</span> a warning", ">northd/n1 on n1: ovn-northd is paused<",
+                           "fix:</b> resume it", "2 changes:</span> n3 is off</summary>"})
+    EXPECT_THAT(html, HasSubstr(part));
 }
 
 TEST(HtmlPage, diffs_are_open_and_deletions_come_first) {
@@ -164,8 +165,8 @@ TEST(HtmlPage, marks_each_change_with_its_origin) {
   Plan plan = samples::drift();
   plan.since = "9c0ffee12345";
   plan.change_origins[plan.changes[0].id] = Origin::drift;
-  EXPECT_THAT(texts_between(page_of_plan(plan), "</span> chassis/n2 ", "</summary>").at(0),
-              HasSubstr("drift"));
+  EXPECT_THAT(texts_between(page_of_plan(plan), ">Changes from drift</h2>", "<h2 ").at(0),
+              HasSubstr("</span> chassis/n2 "));
 }
 
 TEST(HtmlPage, status_starts_with_every_problem_and_pending_change) {

@@ -1,62 +1,59 @@
 #include "render/plan_access.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstddef>
 #include <set>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
-#include "base/text.h"
+#include "model/finding.h"
+#include "model/id.h"
+#include "model/plan.h"
+#include "model/state.h"
+#include "render/document/document.h"
 #include "render/host_rows.h"
 #include "render/instance_groups.h"
-#include "render/line.h"
 #include "render/name_ranges.h"
-#include "render/plan_text_parts.h"
+#include "render/plan/port_names.h"
+#include "render/plan_words.h"
 
 namespace kiln::render {
 namespace {
 
-/// "t07-db" of "security group t07-db", and both names of "peering of routers shared and t07".
-std::vector<std::string> names_in_subject(const std::string& subject) {
-  const std::vector<std::string> words = split(subject, ' ');
-  if (words.empty()) return {};
-  if (words.size() < 3 || words[words.size() - 2] != "and") return {words.back()};
-  return {words.back(), words[words.size() - 3]};
+/// "t07-db" of "security group t07-db".
+std::string name_in_subject(const AccessChange& change) {
+  return change.subject.substr(change.subject.rfind(' ') + 1);
 }
 
 std::string origin_of_access(const Plan& plan, const AccessChange& access) {
-  if (access.resources.empty()) return "";
-  Change change;
-  change.id = access.resources.front();
-  return origin_text(plan, change);
+  return access.resources.empty() ? "" : origin_text(plan, access.resources.front());
 }
 
-AccessRow row_of_access(const Plan& plan, const AccessChange& change) {
+Verb verb_of_access(const AccessChange& change) {
+  if (change.after.empty()) return Verb::remove;
+  return change.before.empty() ? Verb::create : Verb::update;
+}
+
+DiffRow row_of_access(const Plan& plan, const AccessChange& change) {
+  const auto listed = [&, own = name_in_subject(change)](std::vector<std::string> values) {
+    for (std::string& value : values) value = name_ports(value, plan.address_owners, own);
+    return name_ranges(std::move(values));
+  };
   const std::string origin = origin_of_access(plan, change);
-  return {
-      .verb = change.before.empty() == change.after.empty()
-                  ? (change.after.empty() ? Verb::remove : Verb::update)
-              : change.before.empty() ? Verb::create
-                                      : Verb::remove,
-      .subject = one_line(change.subject),
-      .key = one_line(change.key),
-      .before = one_line(name_ranges(change.before)),
-      .after = one_line(name_ranges(change.after)),
-      .span = change.span,
-      .place = one_line(change.span.text() + (origin.empty() || !change.span.known() ? "" : ", ") + origin),
-      .others = ""};
+  return {.sign = verb_sign(verb_of_access(change)),
+          .subject = change.subject,
+          .key = change.key,
+          .before = listed(change.before),
+          .after = listed(change.after),
+          .span = change.span,
+          .place = change.span.text() + (origin.empty() || !change.span.known() ? "" : ", ") + origin};
 }
 
 }  // namespace
 
-const char* access_heading(AccessChange::Effect effect) {
-  return effect == AccessChange::Effect::opens ? "Admits more traffic" : "Admits less traffic";
-}
-
-std::vector<AccessRow> access_rows(const Plan& plan, AccessChange::Effect effect, bool grouped) {
+Diff access_rows(const Plan& plan, AccessChange::Effect effect, bool grouped) {
   std::vector<const AccessChange*> changes;
   for (const AccessChange& change : plan.access)
     if (change.effect == effect) changes.push_back(&change);
@@ -64,60 +61,30 @@ std::vector<AccessRow> access_rows(const Plan& plan, AccessChange::Effect effect
     return std::tie(change->span.file.instance(), change->span.file.text(), change->span.line);
   });
   std::vector<Comparable> comparables;
-  for (const AccessChange* each : changes) {
-    const AccessChange& change = *each;
-    comparables.push_back(
-        {.names = names_in_subject(change.subject),
-         .instance = change.span.file.instance(),
-         .fields =
-             {{change.subject}, {change.key}, change.before, change.after, {origin_of_access(plan, change)}},
-         .source = change.span.file.instance().empty() ? ""
-                                                       : fmt::format("{}:{}:{}", change.span.file.text(),
-                                                                     change.span.line, change.span.column)});
-  }
-  std::vector<AccessRow> rows;
+  for (const AccessChange* change : changes)
+    comparables.push_back({.name = name_in_subject(*change),
+                           .span = change->span,
+                           .fields = {{change->subject},
+                                      {change->key},
+                                      change->before,
+                                      change->after,
+                                      {origin_of_access(plan, *change)}}});
+  Diff rows;
   for (const InstanceGroup& group : group_by_instance(comparables, plan.address_owners)) {
-    for (std::size_t at = 0; at < (grouped ? 1 : group.members.size()); ++at)
-      rows.push_back(row_of_access(plan, *changes[group.members[at]]));
+    for (std::size_t at = 0; at < (grouped ? 1 : group.size()); ++at)
+      rows.push_back(row_of_access(plan, *changes[group[at]]));
     if (!grouped) continue;
-    const AccessChange& first = *changes[group.members.front()];
-    const bool are_identical = std::ranges::all_of(group.members, [&](std::size_t at) {
+    const AccessChange& first = *changes[group.front()];
+    const bool are_identical = std::ranges::all_of(group, [&](std::size_t at) {
       const AccessChange& other = *changes[at];
       return std::tie(other.key, other.before, other.after) == std::tie(first.key, first.before, first.after);
     });
-    rows.back().others = one_line(other_instances_text(group.names, are_identical));
-    rows.back().count = group.members.size();
+    std::vector<std::string> instances;
+    for (const std::size_t at : group) instances.push_back(changes[at]->span.file.instance());
+    rows.back().others = other_instances_text(instances, are_identical);
+    rows.back().count = group.size();
   }
   return rows;
-}
-
-std::string access_row_text(const AccessRow& row, const AccessRow* above, const Style& style) {
-  const std::string indent(6, ' ');
-  const std::string arrow(style.arrow());
-  const std::string title = row.key.empty() ? row.subject : row.subject + "  " + row.key;
-  const bool has_both = !row.before.empty() && !row.after.empty();
-  const std::string values = has_both ? row.before + ' ' + arrow + ' ' + row.after : row.before + row.after;
-  const auto fits = [&](const std::string& text, std::size_t margin) {
-    return margin + width_of(text) <= style.width;
-  };
-  const std::string sign = "  " + verb_symbol(row.verb, style) + ' ';
-  const std::string place = row.place.empty() ? "" : "  " + row.place;
-  const std::string dim_place = row.place.empty() ? "" : "  " + style.paint(Tone::dim, row.place);
-  const std::string others = row.others.empty() ? "" : hanging(indent, row.others, style);
-  const std::string whole = values.empty() ? title : title + "  " + values;
-  if (fits(whole + place, 4)) return sign + whole + dim_place + '\n' + others;
-  if (above != nullptr && row.span.known() && row.place == row.span.text() &&
-      above->span.file == row.span.file && above->span.file.instance() == row.span.file.instance())
-    if (const std::string line = fmt::format("line {}", row.span.line); fits(whole + "  " + line, 4))
-      return sign + whole + "  " + style.paint(Tone::dim, line) + '\n' + others;
-
-  std::string text = sign + (fits(title + place, 4) ? title + dim_place + '\n'
-                                                    : hanging("    ", title + place, style).substr(4));
-  if (has_both && !fits(values, indent.size()))
-    text += hanging(indent, row.before, style) + hanging(indent + arrow + ' ', row.after, style);
-  else if (!values.empty())
-    text += hanging(indent, values, style);
-  return text + others;
 }
 
 std::set<ResourceId> described_resources(const Plan& plan) {

@@ -243,7 +243,8 @@ TEST(PlanSince, marks_each_change_although_they_share_a_step) {
   EXPECT_THAT(text, HasSubstr("Changes from commits since 9c0ffee and from drift:\n  ~ cluster  acl/b"));
   EXPECT_THAT(text, HasSubstr("Changes from commits since 9c0ffee:\n  + cluster  acl/c"));
   EXPECT_THAT(text, Not(HasSubstr("Steps from")));
-  EXPECT_THAT(plan_markdown(plan, {}), HasSubstr("Changes from drift:\n\n```diff\n~ cluster  acl/a"));
+  EXPECT_THAT(plan_markdown(plan, {}),
+              HasSubstr("Changes from drift</summary>\n\n```diff\n~ cluster  acl/a"));
 }
 
 TEST(PlanSince, has_the_origin_of_each_change_in_json) {

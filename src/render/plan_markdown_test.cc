@@ -24,7 +24,7 @@ TEST(PlanMarkdown, names_the_ports_in_use_among_the_risks) {
   plan.impacts = {{"draining n2 disconnects 2 bound ports", {"ls1-vm2", "vm9 (unmanaged)"}}};
   const std::string text = plan_markdown(plan, samples::all_of(3));
   EXPECT_TRUE(
-      text.contains("- **Interrupts ports and gateways that are in use**\n  - cluster: draining n2 "
+      text.contains("- **Interrupts ports and gateways that are in use:**\n  - **cluster** draining n2 "
                     "disconnects 2 bound ports: ls1-vm2, vm9 (unmanaged)\n"))
       << text;
 }
@@ -46,6 +46,7 @@ TEST(PlanMarkdown, what_hosts_and_files_say_is_no_markup) {
   Plan plan = samples::one_host();
   plan.warnings = {"@everyone <img src=x> [a](b) `c` #1\n# heading"};
   plan.steps.front().title = "</details> ``` *x*";
+  plan.steps.front().irreversible = true;
   const std::string text = plan_markdown(plan, samples::all_of(1));
   EXPECT_NE(
       text.find(
@@ -53,6 +54,7 @@ TEST(PlanMarkdown, what_hosts_and_files_say_is_no_markup) {
       std::string::npos)
       << text;
   EXPECT_NE(text.find("&lt;/details&gt; \\`\\`\\` \\*x\\*"), std::string::npos) << text;
+  EXPECT_TRUE(text.contains("````diff\n  1    a  </details> ``` *x* [irreversible]\n````\n")) << text;
 }
 
 }  // namespace

@@ -4,13 +4,19 @@
 #include <utility>
 
 #include "base/text.h"
+#include "render/host_rows.h"
 #include "render/line.h"
-#include "render/name_ranges.h"
 #include "render/plan_summary.h"
 #include "render/plan_text_parts.h"
 
 namespace kiln::render {
 namespace {
+
+/// One kind of risk, and the resources or steps that have it.
+struct RiskGroup {
+  std::string heading;  ///< "Cannot be undone [irreversible]"
+  std::vector<HostRow> rows;
+};
 
 bool has_risk_tag(Risk risk) {
   return risk == Risk::quorum || risk == Risk::data_plane;
@@ -49,8 +55,7 @@ void add_risky_steps(const Plan& plan, std::vector<RiskGroup>& groups) {
     groups.push_back({at->second.heading, merge_rows(at->second.rows)});
 }
 
-}  // namespace
-
+/// "draining n2 disconnects 2 bound ports: ls1-vm2, vm9 (unmanaged)"
 std::string impact_text(const Impact& impact, std::size_t most_names) {
   std::vector<std::string> names = impact.names;
   if (names.size() > most_names) {
@@ -60,7 +65,9 @@ std::string impact_text(const Impact& impact, std::size_t most_names) {
   return impact.effect + ": " + join(names, ", ");
 }
 
-std::vector<RiskGroup> risk_groups(const Plan& plan, std::size_t most_names) {
+}  // namespace
+
+Section risks_section(const Plan& plan, const Answers& answers, std::size_t most_names) {
   std::vector<RiskGroup> groups;
   if (!plan.impacts.empty()) groups.push_back({"Interrupts ports and gateways that are in use", {}});
   for (const Impact& impact : plan.impacts)
@@ -68,15 +75,11 @@ std::vector<RiskGroup> risk_groups(const Plan& plan, std::size_t most_names) {
   add_lost_resources(plan, Verb::remove, "Deletes", most_names, groups);
   add_lost_resources(plan, Verb::replace, "Replaces", most_names, groups);
   add_risky_steps(plan, groups);
-  return groups;
-}
-
-std::string risks_text(const Plan& plan, const Answers& answers, const Style& style) {
-  std::string text;
-  for (const RiskGroup& group : risk_groups(plan, kAllNames))
-    text +=
-        hanging("  ", group.heading + ':', style, Tone::warn) + host_rows_text(group.rows, answers, 4, style);
-  return text.empty() ? text : style.paint(Tone::strong, "Risks:") + '\n' + text + '\n';
+  List list;
+  for (const RiskGroup& group : groups)
+    list.items.push_back(
+        {.text = group.heading + ':', .tone = Tone::warn, .below = host_items(group.rows, answers, 4)});
+  return {.title = "Risks", .blocks = {std::move(list)}};
 }
 
 }  // namespace kiln::render

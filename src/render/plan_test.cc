@@ -4,9 +4,11 @@
 #include <nlohmann/json.hpp>
 
 #include "base/text.h"
+#include "render/document/draw.h"
 #include "render/golden_for_test.h"
 #include "render/json_text.h"
 #include "render/line.h"
+#include "render/plan/notices.h"
 #include "render/plan_json.h"
 #include "render/plan_text.h"
 #include "render/put_off.h"
@@ -176,14 +178,14 @@ TEST(PlanText, names_the_release_notes_that_touch_the_deployment) {
   const std::vector<ReleaseNote> notes{
       {"OVN 24.09", "removed", "`a` is ignored", "NEWS", {"a of n1", "a of n2", "a of n3", "a of n4"}},
       {"OVN 25.03", "changed", "it is otherwise", "NEWS", {}}};
-  EXPECT_EQ(release_notes_text(notes, utf8(100), false),
+  EXPECT_EQ(draw_text(release_notes_section(notes, false), utf8(100)),
             "release notes: 1 of 2 affects this deployment (-v lists the others)\n"
-            "  ! OVN 24.09, removed: `a` is ignored (affects: a of n1, a of n2, a of n3, 1 more)\n\n");
-  EXPECT_EQ(release_notes_text(notes, utf8(100), true),
+            "  ! OVN 24.09, removed: `a` is ignored (affects: a of n1, a of n2, a of n3, 1 more)\n");
+  EXPECT_EQ(draw_text(release_notes_section(notes, true), utf8(100)),
             "release notes: 1 of 2 affects this deployment\n"
             "  ! OVN 24.09, removed: `a` is ignored (affects: a of n1, a of n2, a of n3, a of n4)\n"
-            "  OVN 25.03, changed: it is otherwise\n\n");
-  EXPECT_EQ(release_notes_text({}, utf8(100), true), "");
+            "  OVN 25.03, changed: it is otherwise\n");
+  EXPECT_EQ(draw_text(release_notes_section({}, true), utf8(100)), "");
 }
 
 TEST(PlanText, says_when_there_is_nothing_to_do) {

@@ -2,19 +2,33 @@
 
 #include <string>
 
+#include "render/broken_checks.h"
 #include "render/plan_summary.h"
 #include "render/style.h"
 
+namespace kiln::checks {
+struct Reachability;
+}
+
 namespace kiln::render {
 
-/// The plan for people. Changes that admit more traffic come first, then warnings, health problems, risks and
-/// deferred changes, then the other changes, the steps and the totals. Contents of files are never shown.
-///
-/// A small plan lists each resource, and the steps in order. A larger one groups identical changes across
-/// nodes and may show only the risky steps. `full` lists everything regardless of size, and `verbose` adds
-/// every attribute and action.
-std::string plan_text(const Plan& plan, const Answers& answers, const Style& style, bool verbose,
-                      bool full = false);
+struct PlanOptions {
+  bool verbose = false;  ///< adds every attribute and action
+  bool full = false;     ///< lists everything regardless of size
+  /// Null if they were not computed.
+  const BrokenChecks* broken = nullptr;
+  const checks::Reachability* reachability = nullptr;
+};
+
+/// plan_document() for a terminal. A small plan lists each resource, and the steps in order. A larger one
+/// groups identical changes across nodes and may show only the risky steps. Contents of files are never
+/// shown.
+std::string plan_text(const Plan& plan, const Answers& answers, const Style& style,
+                      const PlanOptions& options);
+inline std::string plan_text(const Plan& plan, const Answers& answers, const Style& style, bool verbose,
+                             bool full = false) {
+  return plan_text(plan, answers, style, {.verbose = verbose, .full = full});
+}
 
 /// What is as the file has it and does not work, each with what would mend it; "" if there is nothing.
 std::string troubles_text(const std::vector<Finding>& troubles, const Style& style);
@@ -22,10 +36,6 @@ std::string troubles_text(const std::vector<Finding>& troubles, const Style& sty
 /// "unmanaged: 2 ACLs, 1 logical switch": what others have, counted; then what they have set on kiln's
 /// own, or all of it. "" if there is nothing.
 std::string beside_text(const std::vector<Beside>& beside, const Style& style, bool verbose);
-
-/// "release notes: 2 of 9 affect this deployment", and these, with what they touch; `verbose`: all of
-/// them. "" if there are none.
-std::string release_notes_text(const std::vector<ReleaseNote>& notes, const Style& style, bool verbose);
 
 /// "4 of 5 hosts reachable (unreachable: n3)"
 std::string answers_text(const Answers& answers);

@@ -51,8 +51,10 @@ std::string diff_key(const Change& change) {
 /// `same` have identical values.
 Comparable comparable_update(const ChangeList& same) {
   const Change& change = *same.front();
-  Comparable comparable{.names = {change.id.name},
-                        .instance = change.span.file.instance(),
+  const bool has_one_instance = std::ranges::all_of(
+      same, [&](const Change* each) { return each->span.file.instance() == change.span.file.instance(); });
+  Comparable comparable{.name = change.id.name,
+                        .span = has_one_instance ? change.span : Span(),
                         .fields = {{change.id.kind}, {change.why}, {}}};
   // The key of a generated row may have an address in it.
   for (const Change* each : same)
@@ -81,8 +83,8 @@ std::vector<EqualChanges> equal_rows(const Plan& plan, const ChangeList& rows) {
     else
       groups.push_back({.changes = same, .are_identical = true});
   for (const InstanceGroup& group : group_by_instance(comparables, plan.address_owners)) {
-    groups.push_back({.changes = {}, .are_identical = group.members.size() == 1});
-    for (const std::size_t at : group.members)
+    groups.push_back({.changes = {}, .are_identical = group.size() == 1});
+    for (const std::size_t at : group)
       groups.back().changes.insert(groups.back().changes.end(), identical[at].begin(), identical[at].end());
   }
   std::ranges::stable_sort(groups, {}, [](const EqualChanges& equal) { return equal.changes.size(); });
@@ -246,7 +248,7 @@ std::string grouped_changes_text(const Plan& plan, const ChangeList& changes, co
   add_diff_rows(plan, by_verb[Verb::update], style, compact, rows);
   (compact ? add_compact_creation_rows : add_creation_rows)(by_verb[Verb::create], rows);
   sort_by_hosts(rows);
-  return host_rows_text(rows, answers, 2, style);
+  return host_rows_text(rows, answers, style);
 }
 
 std::string grouped_deferred_text(const ChangeList& changes, const Answers& answers, const Style& style) {
@@ -263,14 +265,14 @@ std::string grouped_deferred_text(const ChangeList& changes, const Answers& answ
     rows.back().below =
         hanging("      deferred: ", one_line(is_verbatim ? first.why : reason_without_host(first)), style);
   }
-  return host_rows_text(rows, answers, 2, style) +
+  return host_rows_text(rows, answers, style) +
          listed_changes_text(unreachable, answers, style, false, false);
 }
 
-std::string grouped_steps_text(const std::vector<Step>& steps, const Answers& answers, const Style& style) {
+List grouped_steps(const std::vector<Step>& steps, const Answers& answers) {
   std::vector<HostRow> rows;
   for (const Step& step : steps) rows.push_back({{step.host}, tagged_title(step)});
-  return host_rows_text(merge_rows(rows), answers, 2, style);
+  return {host_items(merge_rows(rows), answers, 2)};
 }
 
 }  // namespace kiln::render

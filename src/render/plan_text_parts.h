@@ -4,11 +4,12 @@
 #include <vector>
 
 #include "model/plan.h"
+#include "render/document/document.h"
 #include "render/host_rows.h"
 #include "render/plan_summary.h"
 #include "render/style.h"
 
-/// The parts of plan_text, each whole lines; for render/ only.
+/// The parts of plan_document(). Texts are whole lines; for render/ only.
 
 namespace kiln::render {
 
@@ -50,35 +51,25 @@ std::string grouped_changes_text(const Plan& plan, const ChangeList& changes, co
 /// Deferred changes, grouped by reason. Reasons that differ only in the name of the host count as one.
 std::string grouped_deferred_text(const ChangeList& changes, const Answers& answers, const Style& style);
 
+/// The changes with all their values. Those that can destroy something come first.
+List folded_changes(const Plan& plan, const ChangeList& changes);
+/// Each cause once, with the changes that it defers.
+List folded_deferrals(const ChangeList& changes);
+
 /// Each title once, with the hosts on which it runs.
-std::string grouped_steps_text(const std::vector<Step>& steps, const Answers& answers, const Style& style);
+List grouped_steps(const std::vector<Step>& steps, const Answers& answers);
 
 /// The order in short: by wave and reason to wait; steps that do the same on several hosts are one entry.
 std::string waves_text(const Plan& plan, const Style& style);
 
 /// Every step with its needs, actions and gates. Below it, it says what the tags mean that occur.
-std::string steps_text(const Plan& plan, const Style& style);
+Section steps_in_detail(const Plan& plan, const std::string& title);
 
 /// "[quorum, irreversible]", or "".
 std::string tags_of(const Step& step);
 
 /// "join OVN_Northbound [quorum, irreversible]", on one line.
 std::string tagged_title(const Step& step);
-
-/// "from drift", "from commits since 9c0ffee12345"; "" without Plan::since.
-std::string origin_text(const Plan& plan, const Step& step);
-std::string origin_text(const Plan& plan, const Change& change);
-
-/// Changes that have the same origin_text().
-struct ChangesOfOrigin {
-  std::string origin;
-  ChangeList changes;
-};
-/// Changes without an origin come first. No group is empty.
-std::vector<ChangesOfOrigin> changes_by_origin(const Plan& plan, const ChangeList& changes);
-
-/// "3 changes, 1 deferred"
-std::string verdict_text(const Plan& plan);
 
 /// Changes that one shorthand of the configuration generated.
 struct ChangesOfShorthand {

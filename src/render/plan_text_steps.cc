@@ -83,49 +83,46 @@ std::string hosts_text(const Group& group, const Style& style) {
   return elide(hosts.front(), kWidestHosts - std::min(kWidestHosts, width_of(count)), style) + count;
 }
 
-std::string actions_text(const Step& step, const Style& style) {
-  std::string text;
-  for (const Gate& guard : step.guards)
-    text += hanging("         only if ", one_line(describe(guard.condition)), style);
-  for (const Action& action : step.actions) {
-    std::string line = one_line(describe(action));
-    if (const auto* file = std::get_if<WriteFile>(&action))
-      line += fmt::format(" ({} bytes, {:04o})", file->content.size(), file->mode);
-    text += hanging("         * ", line, style);
-  }
-  for (const Gate& gate : step.gates)
-    text += hanging("         until ",
-                    fmt::format("{} on {}, within {}", one_line(describe(gate.condition)),
-                                host_text(gate.host), duration_text(gate.deadline)),
-                    style);
-  return text;
-}
-
-std::string step_text(const Step& step, std::size_t number, const std::map<std::string, std::size_t>& numbers,
-                      const Style& style) {
-  std::string text = hanging(fmt::format("  {:>3}  {}  ", number, host_text(step.host)), tagged_title(step),
-                             style, Tone::strong);
-  text += hanging("       step ", one_line(step.id), style, Tone::dim);
-  for (const std::string& why : step.why)
-    text += hanging("       why ", one_line(why_text(step, why)), style, Tone::dim);
+ListItem step_item(const Step& step, const std::map<std::string, std::size_t>& numbers) {
+  ListItem item{.label = fmt::format("{:>3}  {}  ", numbers.at(step.id), host_text(step.host)),
+                .text = tagged_title(step),
+                .tone = Tone::strong,
+                .fold = Fold::closed,
+                .anchor = fmt::format("step{}", numbers.at(step.id))};
+  const auto explain = [&](const std::string& label, const std::string& text, const std::string& link = "") {
+    item.below.push_back({.label = label, .text = text, .tone = Tone::dim, .indent = 7, .link = link});
+  };
+  const auto add = [&](const char* label, const std::string& text) {
+    item.below.push_back({.label = label, .text = text, .indent = 9});
+  };
+  explain("step ", step.id);
+  for (const std::string& why : step.why) explain("why ", why_text(step, why));
   for (const StepNeed& need : step.needs) {
     const auto found = numbers.find(need.step);
     const std::string after = found == numbers.end() ? need.step : std::to_string(found->second);
-    const std::string reason = one_line(reason_text(need));
-    text += reason.empty()
-                ? hanging("       after ", one_line(after), style, Tone::dim)
-                : hanging(fmt::format("       after {}: ", one_line(after)), reason, style, Tone::dim);
+    const std::string reason = reason_text(need);
+    explain(reason.empty() ? "after " : "after " + after + ": ", reason.empty() ? after : reason,
+            found == numbers.end() ? "" : "step" + after);
   }
-  return text + actions_text(step, style);
+  for (const Gate& guard : step.guards) add("only if ", describe(guard.condition));
+  for (const Action& action : step.actions) {
+    const auto* file = std::get_if<WriteFile>(&action);
+    add("* ", describe(action) +
+                  (file ? fmt::format(" ({} bytes, {:04o})", file->content.size(), file->mode) : ""));
+  }
+  for (const Gate& gate : step.gates)
+    add("until ", fmt::format("{} on {}, within {}", describe(gate.condition), host_text(gate.host),
+                              duration_text(gate.deadline)));
+  return item;
 }
 
-/// Behind an empty line one for each tag that occurs in the plan, or "".
-std::string legend_of(const Plan& plan, const Style& style) {
+/// One item for each tag that occurs in the plan.
+List legend_of(const Plan& plan) {
   const auto any = [&](auto is) { return std::ranges::any_of(plan.steps, is); };
   const auto puts_at = [](Risk risk) { return [risk](const Step& step) { return step.risk == risk; }; };
-  std::string text;
+  List legend;
   const auto add = [&](const char* tag, const char* means) {
-    text += hanging("  " + pad(fmt::format("[{}]", tag), 14) + "  ", means, style, Tone::dim);
+    legend.items.push_back({.label = pad(fmt::format("[{}]", tag), 16), .text = means, .tone = Tone::dim});
   };
   if (any(puts_at(Risk::data_plane)))
     add("data-plane", "workloads on this host may lose packets for a moment");
@@ -134,7 +131,7 @@ std::string legend_of(const Plan& plan, const Style& style) {
         "a database member joins, leaves or restarts; no other member may stop meanwhile, and kiln checks "
         "the other members first");
   if (any(&Step::irreversible)) add("irreversible", "a later apply cannot undo this step");
-  return text.empty() ? text : '\n' + text;
+  return legend;
 }
 
 }  // namespace
@@ -176,12 +173,15 @@ std::string waves_text(const Plan& plan, const Style& style) {
   return text;
 }
 
-std::string steps_text(const Plan& plan, const Style& style) {
+Section steps_in_detail(const Plan& plan, const std::string& title) {
   std::map<std::string, std::size_t> numbers;
   for (const Step& step : plan.steps) numbers.emplace(step.id, numbers.size() + 1);
-  std::string text;
-  for (const Step& step : plan.steps) text += step_text(step, numbers.at(step.id), numbers, style);
-  return text + legend_of(plan, style);
+  List steps;
+  for (const Step& step : plan.steps) steps.items.push_back(step_item(step, numbers));
+  const List legend = legend_of(plan);
+  return {.title = title,
+          .blocks = {std::move(steps), Listing{legend.items.empty() ? "" : "\n"}, legend},
+          .is_detail = true};
 }
 
 }  // namespace kiln::render

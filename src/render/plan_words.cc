@@ -80,6 +80,11 @@ std::string replace_first(std::string text, std::string_view part, std::string_v
   return text;
 }
 
+std::string origin_words(const Plan& plan, Origin origin) {
+  if (origin == Origin::drift) return "from drift";
+  return "from commits since " + plan.since + (origin == Origin::both ? " and from drift" : "");
+}
+
 }  // namespace
 
 std::string host_text(const HostName& host) {
@@ -88,6 +93,16 @@ std::string host_text(const HostName& host) {
 
 std::string_view verb_text(Verb verb) {
   return verb == Verb::remove ? "delete" : to_string(verb);
+}
+
+std::string origin_text(const Plan& plan, const Step& step) {
+  const auto found = plan.origins.find(step.id);
+  return found == plan.origins.end() ? "" : origin_words(plan, found->second);
+}
+
+std::string origin_text(const Plan& plan, const ResourceId& change) {
+  const auto found = plan.change_origins.find(change);
+  return found == plan.change_origins.end() ? "" : origin_words(plan, found->second);
 }
 
 std::string reason_text(const StepNeed& need) {

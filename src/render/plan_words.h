@@ -15,6 +15,10 @@ std::string host_text(const HostName& host);
 /// "create", "update", "replace", "delete" or "defer".
 std::string_view verb_text(Verb verb);
 
+/// "from drift", "from commits since 9c0ffee12345"; "" without Plan::since.
+std::string origin_text(const Plan& plan, const Step& step);
+std::string origin_text(const Plan& plan, const ResourceId& change);
+
 /// Why a step waits for another one. Empty if it merely follows an earlier step of the same resource.
 std::string reason_text(const StepNeed& need);
 

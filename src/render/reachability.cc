@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <map>
 #include <string>
@@ -12,34 +11,13 @@
 #include <vector>
 
 #include "base/text.h"
-#include "render/line.h"
+#include "render/document/document.h"
+#include "render/document/draw.h"
 #include "render/name_ranges.h"
 #include "render/picture.h"
 
 namespace kiln::render {
 namespace {
-
-struct FlowList {
-  const char* heading;
-  const char* sign;
-  Tone tone;
-  const char* css;
-  const std::vector<checks::Flow>& flows;
-};
-
-/// Newly allowed traffic comes first, because it is the change that nobody complains about.
-std::array<FlowList, 3> flow_lists(const checks::Reachability& reachability) {
-  return {{{"Traffic newly allowed", "+", Tone::warn, "warn", reachability.newly_allowed},
-           {"Traffic newly denied", "-", Tone::bad, "bad", reachability.newly_denied},
-           {"Traffic whose change kiln cannot decide", "?", Tone::bad, "bad", reachability.undecided}}};
-}
-
-/// The lists that follow the flows.
-std::array<std::pair<const char*, const std::vector<std::string>*>, 2> text_lists(
-    const checks::Reachability& reachability) {
-  return {{{"Checks whose result has changed", &reachability.changed_checks},
-           {"Changes that are not compared", &reachability.not_compared}}};
-}
 
 std::string no_change_text(const checks::Reachability& reachability, const std::string& when) {
   const bool is_all = reachability.changed_checks.empty() && reachability.not_compared.empty();
@@ -123,62 +101,52 @@ std::string flow_text(const checks::Flow& flow, std::string_view arrow, bool who
                      flow.condition.empty() ? "" : ", " + flow.condition);
 }
 
-std::string reachability_text(const checks::Reachability& reachability, const std::string& when,
-                              const Style& style, bool verbose) {
+std::vector<Section> reachability_sections(const checks::Reachability& reachability, const std::string& when,
+                                           const Style& style, bool whole) {
   constexpr std::size_t kShownFlows = 40;
-  std::vector<std::string> sections;
-  for (const FlowList& list : flow_lists(reachability)) {
-    if (list.flows.empty()) continue;
-    std::string& text = sections.emplace_back(fmt::format("{} {}:\n", list.heading, one_line(when)));
-    for (std::size_t at = 0; at < list.flows.size() && (verbose || at < kShownFlows); ++at)
-      text += hanging(fmt::format("  {} ", list.sign),
-                      one_line(flow_text(list.flows[at], style.arrow(), verbose)), style, list.tone);
-    if (!verbose && list.flows.size() > kShownFlows)
-      text += fmt::format("  and {} more; -v lists all\n", list.flows.size() - kShownFlows);
-  }
-  if (sections.empty()) sections.push_back(one_line(no_change_text(reachability, when)) + '\n');
-  for (const auto& [heading, lines] : text_lists(reachability)) {
-    if (!lines->empty()) sections.push_back(std::string(heading) + ":\n");
-    for (const std::string& line : *lines)
-      sections.back() += hanging("  ! ", one_line(line), style, Tone::warn);
-  }
-  return join(sections, "\n");
+  std::vector<Section> sections{
+      {.title = "Reachability", .blocks = {Figure{matrix_html(reachability.matrix)}}}};
+  const auto add = [&](const std::string& title, List list) {
+    if (!list.items.empty())
+      sections.push_back(
+          {.title = title, .blocks = {std::move(list)}, .tone = Tone::plain, .ends_text = true});
+  };
+  const auto add_flows = [&](const char* title, const char* sign, Tone tone,
+                             const std::vector<checks::Flow>& flows) {
+    List list{.items = {}, .most_in_text = whole ? flows.size() : kShownFlows};
+    for (const checks::Flow& flow : flows)
+      list.items.push_back({.label = sign, .text = flow_text(flow, style.arrow(), whole), .tone = tone});
+    add(title + when, std::move(list));
+  };
+  const auto add_lines = [&](const char* title, const std::vector<std::string>& lines) {
+    List list;
+    for (const std::string& line : lines)
+      list.items.push_back({.label = "! ", .text = line, .tone = Tone::warn});
+    add(title, std::move(list));
+  };
+  // Newly allowed traffic comes first, because it is the change that nobody complains about.
+  add_flows("Traffic newly allowed ", "+ ", Tone::warn, reachability.newly_allowed);
+  add_flows("Traffic newly denied ", "- ", Tone::bad, reachability.newly_denied);
+  add_flows("Traffic whose change kiln cannot decide ", "? ", Tone::bad, reachability.undecided);
+  if (sections.size() == 1 && !when.empty())
+    sections.push_back(
+        {.title = "", .blocks = {Paragraph{no_change_text(reachability, when)}}, .ends_text = true});
+  add_lines("Checks whose result has changed", reachability.changed_checks);
+  add_lines("Changes that are not compared", reachability.not_compared);
+  return sections;
 }
 
-void add_reachability(const checks::Reachability& reachability, const std::string& when, Comment& comment) {
-  bool is_empty = true;
-  for (const FlowList& list : flow_lists(reachability)) {
-    if (list.flows.empty()) continue;
-    is_empty = false;
-    comment.add(fmt::format("**{} {}**\n\n", list.heading, plain(when)));
-    for (const checks::Flow& flow : list.flows) comment.add("- " + plain(flow_text(flow, "→")) + '\n');
-    comment.add("\n");
-  }
-  if (is_empty) comment.add(plain(no_change_text(reachability, when)) + "\n\n");
-  for (const auto& [heading, lines] : text_lists(reachability)) {
-    if (!lines->empty()) comment.add(fmt::format("**{}**\n\n", heading));
-    for (const std::string& line : *lines) comment.add("- " + plain(line) + '\n');
-    if (!lines->empty()) comment.add("\n");
-  }
+std::string reachability_text(const checks::Reachability& reachability, const std::string& when,
+                              const Style& style, bool verbose) {
+  return draw_text(Document{.sections = reachability_sections(reachability, when, style, verbose)}, style);
 }
 
 std::string reachability_html(const checks::Reachability& reachability, const std::string& when) {
-  std::string lists;
-  for (const FlowList& list : flow_lists(reachability)) {
-    if (list.flows.empty()) continue;
-    lists += fmt::format("<h3 class=\"{}\">{} {}</h3>\n<ul>\n", list.css, list.heading, markup_text(when));
-    for (const checks::Flow& flow : list.flows)
-      lists += "<li>" + markup_text(flow_text(flow, "→", true)) + "</li>\n";
-    lists += "</ul>\n";
-  }
-  if (lists.empty() && !when.empty())
-    lists = "<p>" + markup_text(no_change_text(reachability, when)) + "</p>\n";
-  for (const auto& [heading, lines] : text_lists(reachability)) {
-    if (!lines->empty()) lists += fmt::format("<h3 class=\"warn\">{}</h3>\n<ul>\n", heading);
-    for (const std::string& line : *lines) lists += "<li>" + markup_text(line) + "</li>\n";
-    if (!lines->empty()) lists += "</ul>\n";
-  }
-  return matrix_html(reachability.matrix) + lists;
+  std::string html;
+  for (const Section& section : reachability_sections(reachability, when, kMarkdownStyle, true))
+    html += (html.empty() || section.title.empty() ? "" : element("h3", markup_text(section.title))) +
+            draw_html(section);
+  return html;
 }
 
 }  // namespace kiln::render

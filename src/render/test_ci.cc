@@ -10,9 +10,11 @@
 #include "base/text.h"
 #include "checks/run.h"
 #include "checks/test_run.h"
-#include "render/markdown.h"
+#include "render/document/document.h"
+#include "render/document/draw.h"
 #include "render/picture.h"
 #include "render/reachability.h"
+#include "render/style.h"
 #include "render/test_text.h"
 
 // The forms of a test's result that pipelines read.
@@ -83,29 +85,30 @@ Diags test_findings(const checks::TestRun& run) {
 }
 
 std::string test_markdown(const checks::TestRun& run, std::size_t most) {
-  Comment comment(most);
-  comment.add(fmt::format("<!-- kiln test {0} -->\n### kiln test for {0}: {1}\n\n{2} (OVN {3}).\n\n",
-                          plain(run.cluster), run.passed() ? "passed" : "failed", plain(test_summary(run)),
-                          plain(run.version)));
+  List problems;
   for (const health::RejectedRow& row : run.rejected)
-    comment.add("- **rejected by OVN:** " + plain(rejection_text(row)) + '\n', 1);
+    problems.items.push_back({.label = "rejected by OVN:", .text = rejection_text(row), .tone = Tone::bad});
   for (const checks::CheckResult& check : run.checks) {
     if (check.passed()) continue;
-    std::string item = "- **failed:** " + plain(check.traffic.title()) + '\n';
-    for (const std::string& line : failure_lines(check)) item += "  - " + plain(line) + '\n';
-    comment.add(item, 1);
+    problems.items.push_back({.label = "failed:", .text = check.traffic.title(), .tone = Tone::bad});
+    for (const std::string& line : failure_lines(check))
+      problems.items.back().below.push_back({.text = line});
   }
-  if (!run.passed()) comment.add("\n");
+  Document document{.command = "test",
+                    .cluster = run.cluster,
+                    .verdict = run.passed() ? "passed" : "failed",
+                    .about = fmt::format("{} (OVN {}).", test_summary(run), run.version),
+                    .sections = {{.title = "Problems", .blocks = {std::move(problems)}}}};
   if (!run.down.empty()) {
-    comment.add(failover_title(run.failover) + ":\n\n");
-    for (const std::string& line : failover_lines(run.failover)) comment.add("- " + plain(line) + '\n', 1);
-    comment.add("\n");
+    List moves;
+    for (const std::string& line : failover_lines(run.failover)) moves.items.push_back({.text = line});
+    document.sections.push_back({.title = failover_title(run.failover), .blocks = {std::move(moves)}});
   }
-  if (!run.since.empty()) add_reachability(*run.reachability, "since " + run.since, comment);
-  if (comment.is_cut())
-    comment.end(
-        "\n**Truncated:** the result did not fit in this comment. Run `kiln test` to see all of it.\n");
-  return std::move(comment).text();
+  if (!run.since.empty())
+    for (Section& section :
+         reachability_sections(*run.reachability, "since " + run.since, kMarkdownStyle, false))
+      document.sections.push_back(std::move(section));
+  return draw_markdown(document, most);
 }
 
 }  // namespace kiln::render

@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/diag.h"
+#include "base/source_file.h"
 #include "base/text.h"
 #include "config/load.h"
 #include "config/load_for_test.h"
@@ -15,9 +17,9 @@
 #include "model/finding.h"
 #include "model/plan.h"
 #include "model/run_input.h"
+#include "render/document/document.h"
 #include "render/golden_for_test.h"
 #include "render/html.h"
-#include "render/instance_groups.h"
 #include "render/line.h"
 #include "render/plan_access.h"
 #include "render/plan_markdown.h"
@@ -129,6 +131,25 @@ class Applied {
   Lab lab_;
 };
 
+/// The plan of a company(), with the places that it would have if each tenant were an instance of a module.
+/// Unlike variables, this lets one instance differ in any way.
+Plan as_instances(Plan plan) {
+  const auto lines = [](const std::string& text) { return static_cast<int>(std::ranges::count(text, '\n')); };
+  const int before = 4 + lines(kShared);  // load_tables() adds four lines
+  const auto move = [&](Span& span) {
+    if (span.line <= before) return;
+    const int at = span.line - before - 1;
+    span.file = SourceFile("tenant.toml", fmt::format("t{:02}", 1 + (at / lines(kTenant))), nullptr);
+    span.line = span.end_line = 1 + (at % lines(kTenant));
+  };
+  for (AccessChange& change : plan.access) move(change.span);
+  for (Change& change : plan.changes) {
+    move(change.span);
+    for (AttributeChange& attribute : change.attributes) move(attribute.span);
+  }
+  return plan;
+}
+
 std::string text_of(const Plan& plan) {
   return render::plan_text(plan, {1, {}}, {.color = false, .utf8 = true, .width = 100}, false);
 }
@@ -143,7 +164,7 @@ std::string first_lines(const std::string& text, std::size_t count) {
 std::vector<std::string> rows_of(const Plan& plan) {
   std::vector<std::string> texts;
   for (const auto effect : {AccessChange::Effect::opens, AccessChange::Effect::closes})
-    for (const render::AccessRow& row : render::access_rows(plan, effect))
+    for (const render::DiffRow& row : render::access_rows(plan, effect))
       texts.push_back(fmt::format(
           "{} {}, {}: {} -> {}{}", effect == AccessChange::Effect::opens ? "opens" : "closes", row.subject,
           row.key, row.before, row.after, row.others.empty() ? "" : "; " + row.others));
@@ -171,7 +192,9 @@ TEST(Review, shows_one_opened_rule_before_a_change_in_every_tenant) {
     const int tenant = 1 + static_cast<int>(random() % kTenants);
     const auto& [edit, shown] = odd[random() % odd.size()];
     const Plan plan = applied.plan(company(kTenants, common[seed % common.size()], tenant, edit));
-    for (const std::string& text : {text_of(plan), render::plan_markdown(plan, {1, {}})}) {
+    for (const std::string& text :
+         {text_of(plan), render::plan_markdown(plan, {1, {}}), text_of(as_instances(plan)),
+          render::plan_markdown(as_instances(plan), {1, {}})}) {
       EXPECT_THAT(first_lines(text, 25), HasSubstr(shown)) << "seed " << seed;
       EXPECT_THAT(first_lines(text, 25), HasSubstr(fmt::format("security group t{:02}-", tenant)))
           << "seed " << seed;
@@ -199,17 +222,6 @@ TEST(Review, shows_the_opened_rule_first_where_the_other_tenants_cannot_be_group
                                                {R"(from = ["@NAME-app", "@NAME-db"], )", ""}))))
                   .front(),
               testing::EndsWith("-> { tcp = 5432 }"));
-}
-
-TEST(Review, groups_the_instances_that_a_module_declares) {
-  for (const char* const separator : {"-", ""}) {
-    std::vector<render::Comparable> changes;
-    for (const std::string tenant : {"acme", "globex", "zeta"}) {
-      const std::string name = tenant + separator + "app";
-      changes.push_back({.names = {name}, .instance = "prod/" + tenant, .fields = {{name}, {'@' + name}}});
-    }
-    EXPECT_EQ(render::group_by_instance(changes, {}).size(), 1U) << separator;
-  }
 }
 
 TEST(Review, of_a_rename_has_only_the_rule_that_changes_with_it) {
@@ -299,7 +311,8 @@ TEST(Review, shows_an_opened_rule_of_all_tenants_before_most_of_their_own_change
   const Plan plan = Applied(company(6))
                         .plan(edited(company(6, office),
                                      {{"tcp = 5432 }]\negress", "tcp = 5432 }, { tcp = 5432 }]\negress"}}));
-  EXPECT_THAT(rows_of(plan).at(2), HasSubstr("-> { tcp = 5432 }"));
+  EXPECT_THAT(rows_of(as_instances(plan)).at(2), HasSubstr("-> { tcp = 5432 }"));
+  EXPECT_THAT(rows_of(plan).at(1), HasSubstr("-> { tcp = 5432 }"));
 }
 
 TEST(Review, lists_a_new_address_that_a_router_policy_may_treat_differently) {
@@ -309,19 +322,6 @@ TEST(Review, lists_a_new_address_that_a_router_policy_may_treat_differently) {
       "[routers.r.policies]\nno = { priority = 9, match = 'ip4.src == 10.1.0.0/25', action = 'drop' }\n";
   EXPECT_THAT(rows_of(Applied(tables).plan(edited(tables, {{"10.1.0.10", "10.1.0.200"}}))),
               ElementsAre(testing::StartsWith("opens port s/a, addresses")));
-}
-
-TEST(Review, shows_the_opened_rule_before_a_rule_whose_list_differs_in_each_tenant) {
-  std::vector<render::Comparable> changes;
-  std::string list;
-  for (int number = 1; number <= 20; ++number) {
-    const std::string name = fmt::format("t{:02}-web", number);
-    list += fmt::format("192.0.2.0/{}, ", number);
-    changes.push_back({.names = {name}, .instance = "", .fields = {{name}, {"ingress"}, {list}}});
-  }
-  changes.push_back(
-      {.names = {"t20-db"}, .instance = "", .fields = {{"t20-db"}, {"ingress"}, {"0.0.0.0/0"}}});
-  EXPECT_THAT(render::group_by_instance(changes, {}).front().names, ElementsAre("t20-db"));
 }
 
 TEST(Review, reads_the_old_rule_of_names_with_underscores) {
@@ -342,22 +342,21 @@ TEST(Review, groups_only_tenants_that_are_equal) {
                                            {"NET.3.0/24\"]", "NET.2.0/23\"]"},
                                            {"NET.3.0/24\"]", "NET.1.0/24\"]"},
                                            {"[\"@NAME-web", "[\"@t01-web"}})
-    EXPECT_THAT(
-        rows_of(applied.plan(company(5, common, 3, odd))),
-        ElementsAre(testing::StartsWith("opens security group t03-app"),
-                    testing::EndsWith("own names and addresses, in t02-app, t04-app, t05-app (4 in all)")))
+    EXPECT_THAT(rows_of(as_instances(applied.plan(company(5, common, 3, odd)))),
+                ElementsAre(testing::StartsWith("opens security group t03-app"),
+                            testing::EndsWith("own names and addresses, in t02, t04, t05 (4 in all)")))
         << odd.second;
   // The rule that every web group gets is odd in a database group.
-  EXPECT_THAT(rows_of(applied.plan(company(5, {"[{ tcp = 443 }", "[{ tcp = 80 }, { tcp = 443 }"}, 3,
-                                           {"[{ from = [", "[{ tcp = 80 }, { from = ["}))),
+  EXPECT_THAT(rows_of(as_instances(applied.plan(company(5, {"[{ tcp = 443 }", "[{ tcp = 80 }, { tcp = 443 }"},
+                                                        3, {"[{ from = [", "[{ tcp = 80 }, { from = ["})))),
               ElementsAre("opens security group t03-db, ingress:  -> { tcp = 80 }",
                           "opens security group t01-web, ingress:  -> { tcp = 80 }; the same in "
-                          "t02-web..t05-web (5 in all)"));
+                          "t02..t05 (5 in all)"));
 }
 
 TEST(Review, shows_the_odd_value_among_many_updates_first) {
-  const Plan plan =
-      Applied(company(6)).plan(company(6, {"10.0.0.53", "NET.1.53"}, 5, {"NET.1.53", "192.0.2.53"}));
+  const Plan plan = as_instances(
+      Applied(company(6)).plan(company(6, {"10.0.0.53", "NET.1.53"}, 5, {"NET.1.53", "192.0.2.53"})));
   for (const std::string& text : {text_of(plan), render::plan_markdown(plan, {1, {}})}) {
     ASSERT_THAT(text, HasSubstr("10.0.0.53 → 10.1.1.53"));
     EXPECT_LT(text.find("10.0.0.53 → 192.0.2.53"), text.find("10.0.0.53 → 10.1.1.53"));
@@ -373,16 +372,16 @@ TEST(Review, of_a_new_tenant_fits_one_screen) {
 }
 
 TEST(Review, has_the_same_groups_in_every_format_and_in_a_saved_plan) {
-  const Plan plan =
+  const Plan plan = as_instances(
       Applied(company(5))
           .plan(edited(company(5, {"8080", "8081"}, 4, {R"(from = ["@NAME-app", "@NAME-db"], )", ""}),
-                       {{"10.0.0.53", "10.0.0.54"}}));
+                       {{"10.0.0.53", "10.0.0.54"}})));
   render::expect_golden("plan/review/opened.txt", text_of(plan));
   render::expect_golden("plan/review/opened.md", render::plan_markdown(plan, {1, {}}));
   const std::string html = render::plan_html(plan, {1, {}}, Desired(), nullptr, "now");
   const std::string open = html.substr(0, html.find("<details"));
-  EXPECT_LT(open.find("<code>{ tcp = 5432 }</code>"), open.find("in t02-app..t05-app"));
-  EXPECT_THAT(open, testing::AllOf(HasSubstr("in t02-app..t05-app"), HasSubstr(">Risks</h2>")));
+  EXPECT_LT(open.find("<code>{ tcp = 5432 }</code>"), open.find("in t02..t05"));
+  EXPECT_THAT(open, testing::AllOf(HasSubstr("in t02..t05"), HasSubstr(">Risks</h2>")));
   const auto saved =
       render::read_saved_plan(render::saved_plan_text({plan, {1, {}}, "kiln.toml", {}, "now"}));
   ASSERT_TRUE(saved.has_value());
@@ -483,11 +482,11 @@ TEST(Review, tells_each_kind_of_change_that_opens_from_those_that_close) {
        {"opens peering of routers other and r, routes:  -> 10.1.0.0/24, 10.9.0.0/24",
         "closes uplink of router r, inbound.spoofed drops ip4.src:  -> 10.9.0.0/24"}},
       {{"[routers.r]", "[routers.r]\nforwards = { \"203.0.113.2:2222\" = \"s/a:22\" }"},
-       {R"(opens load balancer r.forwards.tcp, vips."203.0.113.2:2222":  -> 10.1.0.10:22)",
+       {R"(opens load balancer r.forwards.tcp, vips."203.0.113.2:2222":  -> s/a (10.1.0.10):22)",
         "opens router r, load-balancers:  -> r.forwards.tcp"}},
       {{"[routers.r]", "[routers.r]\nfloating-ips = { \"203.0.113.9\" = \"s/a\" }"},
        {"opens uplink of router r, inbound.ip4 allows ip4.dst:  -> 203.0.113.9",
-        R"(opens router r, nat:  -> { external-ip = "203.0.113.9", logical-ip = "10.1.0.10", type = "dnat_and_snat" })"}},
+        R"x(opens router r, nat:  -> { external-ip = "203.0.113.9", logical-ip = "s/a (10.1.0.10)", type = "dnat_and_snat" })x"}},
       {{"snat = \"auto\"", R"(snat = "auto", inbound = ["10.1.0.0/24"])"},
        {"opens uplink of router r, inbound.ip4 allows ip4.dst:  -> 10.1.0.0/24",
         R"(opens router r, nat.uplink.10.1.0.0_24: { external-ip = "203.0.113.2", logical-ip = "10.1.0.0/24", type = "snat" } -> )"}}};

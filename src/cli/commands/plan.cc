@@ -25,7 +25,6 @@
 #include "render/plan_graph.h"
 #include "render/plan_json.h"
 #include "render/plan_text.h"
-#include "render/reachability.h"
 #include "render/report_json.h"
 #include "render/test_json.h"
 #include "resources/nb/deployment.h"
@@ -119,27 +118,21 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
     saved.plan.later = {};  // applying a saved plan runs only its own steps
     if (!save_plan(arguments.out, saved, world, screen)) return ExitCode::failed;
   }
+  const render::PlanOptions options{.verbose = arguments.verbose,
+                                    .full = arguments.full,
+                                    .broken = broken ? &*broken : nullptr,
+                                    .reachability = reachability ? &*reachability : nullptr};
   const auto text = [&] {
     using enum render::GraphFormat;
     if (arguments.format == "html") {
       const survey::Status status = doctor::read_status(desired, session.seams(), session.limits());
-      return render::plan_html(
-          plan, answers, planned->desired, &status, format_utc(world.clock.now()),
-          reachability ? render::reachability_html(*reachability, render::kAfterApply) : "",
-          broken ? render::broken_checks_html(*broken) : "", local_graphviz(desired, screen));
+      return render::plan_html(plan, answers, planned->desired, &status, format_utc(world.clock.now()),
+                               options, local_graphviz(desired, screen));
     }
     if (arguments.format == "markdown")
-      return render::plan_markdown(plan, answers, arguments.most_bytes,
-                                   reachability ? &*reachability : nullptr,
-                                   broken ? render::broken_checks_markdown(*broken) : "");
+      return render::plan_markdown(plan, answers, arguments.most_bytes, options);
     if (!arguments.graph.empty()) return render::plan_graph(plan, arguments.graph == "dot" ? dot : mermaid);
-    std::string changes =
-        render::plan_text(plan, answers, screen.out_style(), arguments.verbose, arguments.full);
-    if (broken) changes += '\n' + render::broken_checks_text(*broken, screen.out_style());
-    if (!reachability) return changes;
-    return changes + '\n' +
-           render::reachability_text(*reachability, render::kAfterApply, screen.out_style(),
-                                     arguments.verbose);
+    return render::plan_text(plan, answers, screen.out_style(), options);
   };
   screen.result(text, [&] {
     nlohmann::json document = render::plan_json(plan, answers);

@@ -21,15 +21,15 @@ ExitCode run_show(const Arguments& arguments, World& world, Screen& screen) {
   const auto wanted = arguments.format == "html" ? wanted_of(*saved, world.files, screen) : std::nullopt;
   if (arguments.format == "html" && !wanted) return ExitCode::invalid;
   if (!arguments.json) screen.talk(fmt::format("saved at {} from {}\n", saved->made_at, saved->file));
+  const render::PlanOptions options{.verbose = arguments.verbose, .full = arguments.full};
   screen.result(
       [&] {
         if (wanted)
-          return render::plan_html(saved->plan, saved->answers, wanted->desired, nullptr, saved->made_at, "",
-                                   "", local_graphviz(wanted->desired, screen));
+          return render::plan_html(saved->plan, saved->answers, wanted->desired, nullptr, saved->made_at,
+                                   options, local_graphviz(wanted->desired, screen));
         if (arguments.format == "markdown")
-          return render::plan_markdown(saved->plan, saved->answers, arguments.most_bytes);
-        return render::plan_text(saved->plan, saved->answers, screen.out_style(), arguments.verbose,
-                                 arguments.full);
+          return render::plan_markdown(saved->plan, saved->answers, arguments.most_bytes, options);
+        return render::plan_text(saved->plan, saved->answers, screen.out_style(), options);
       },
       [&] { return render::json_text(render::plan_json(saved->plan, saved->answers)); });
   if (!saved->earlier_format.empty())

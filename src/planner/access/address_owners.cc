@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <cstddef>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -35,6 +36,19 @@ std::vector<std::string_view> addresses_in(std::string_view text) {
   return addresses;
 }
 
+std::vector<std::string> referenced_addresses(const Change& change) {
+  std::vector<std::string> addresses;
+  if (change.id.kind == catalog::logical_switch_port().name || change.id.kind == catalog::dns().name ||
+      catalog::find_row_kind(change.id.kind) == nullptr)
+    return addresses;
+  for (const AttributeChange& attribute : change.attributes)
+    for (const auto* value : {&attribute.from, &attribute.to}) {
+      const std::string text = *value ? kiln::to_text(**value) : "";
+      for (const std::string_view address : addresses_in(text)) addresses.emplace_back(address);
+    }
+  return addresses;
+}
+
 std::map<std::string, AddressOwner> address_owners(const Plan& plan, const Desired& desired) {
   std::set<std::string> addresses;
   const auto collect = [&](const std::string& text) {
@@ -54,9 +68,16 @@ std::map<std::string, AddressOwner> address_owners(const Plan& plan, const Desir
         for (const auto* value : {&attribute.from, &attribute.to})
           if (const auto* text = *value ? std::get_if<std::string>(&**value) : nullptr) collect(*text);
     }
+  std::vector<std::string> referenced;  // Only their ports are shown.
+  if (plan.changes.size() <= kMostComparedUpdates)
+    for (const Change& change : plan.changes)
+      std::ranges::move(referenced_addresses(change), std::back_inserter(referenced));
   std::map<std::string, AddressOwner> owners;
-  if (addresses.empty()) return owners;
+  if (addresses.empty() && referenced.empty()) return owners;
   OwnerIndex index(desired);
+  for (const std::string& address : referenced)
+    if (auto owner = index.owner_of(*Prefix::parse(address)); owner && owner->relation == kPortRelation)
+      owners.emplace(address, *std::move(owner));
   for (const std::string& address : addresses)
     if (std::optional<AddressOwner> owner = index.owner_of(*Prefix::parse(address)))
       owners.emplace(address, *std::move(owner));
@@ -97,7 +118,7 @@ std::optional<AddressOwner> OwnerIndex::owner_of(const Prefix& prefix) {
   if (const auto host = hosts_.find(prefix.address); is_host && host != hosts_.end())
     return AddressOwner{.names = host->second.names, .relation = length + " of " + host->second.relation};
   if (const RowSpec* port = port_with(prefix))
-    return AddressOwner{.names = {port->key()}, .relation = "port"};
+    return AddressOwner{.names = {port->key()}, .relation = kPortRelation};
   if (const Subnets::value_type* around = subnet_around(prefix)) {
     if (around->second == nullptr) return std::nullopt;
     const Ip offset{.v6 = prefix.address.v6, .value = prefix.address.value - around->first.address.value};

@@ -12,6 +12,7 @@
 #include "model/plan.h"
 #include "model/row.h"
 #include "model/spec.h"
+#include "model/state.h"
 
 namespace kiln::planner {
 
@@ -20,6 +21,12 @@ inline constexpr std::size_t kMostComparedUpdates = 5000;
 
 /// The IP addresses and networks in a text, without their port numbers. They point into the text.
 std::vector<std::string_view> addresses_in(std::string_view text);
+
+/// AddressOwner::relation of an address of a port.
+inline constexpr const char* kPortRelation = "port";
+
+/// The addresses in the values of a row's change. Ports and DNS records name their ports, so they have none.
+std::vector<std::string> referenced_addresses(const Change& change);
 
 /// The value of Plan::address_owners, for a plan that has its access changes.
 std::map<std::string, AddressOwner> address_owners(const Plan& plan, const Desired& desired);

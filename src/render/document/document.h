@@ -85,8 +85,8 @@ struct Section {
 };
 
 struct Document {
-  std::string command;  ///< "plan"
-  std::string cluster;
+  std::string command = {};  ///< "plan"
+  std::string cluster = {};
   /// The title and the first paragraph of Markdown and HTML.
   std::string verdict = {};
   Tone tone = Tone::plain;

@@ -59,7 +59,7 @@ TEST(DrawText, counts_the_items_of_a_long_list) {
 TEST(DrawMarkdown, has_a_mark_and_folds_details) {
   EXPECT_EQ(draw_markdown(with_word("x"), 1000),
             "<!-- kiln plan edge -->\n### kiln plan for edge: x\n\nx\n\ntotal x\n\n"
-            "#### List x\n\n- **problem:** x (x)\n  - fix: x\n\n"
+            "#### List x\n\n- **problem:** x (x)\n  - **fix:** x\n\n"
             "#### Table\n\n| name | x |\n| --- | --- |\n| n1 | **x** |\n\n"
             "<details><summary>Diff</summary>\n\n```diff\n~ x  key  1 → x  x\n```\n\n```diff\n+ line\n```\n\n"
             "</details>\n\n");
@@ -79,7 +79,7 @@ TEST(DrawMarkdown, at_any_size_is_well_formed_and_names_what_it_omits) {
     const std::size_t missing = 200 - (2 * occurrences(text, "a row"));
     EXPECT_EQ(missing > 0, text.contains("NOT SHOWN: " + std::to_string(missing) + " changes")) << text;
     EXPECT_EQ(missing > 0, notice.contains("Long")) << text;
-    EXPECT_NE(text.contains("fix: x"), notice.contains("List x")) << text;
+    EXPECT_NE(text.contains("**fix:** x"), notice.contains("List x")) << text;
     EXPECT_NE(text.contains("+ line") && text.contains("1 → x"), notice.contains("Diff")) << text;
   }
 }
@@ -88,7 +88,7 @@ TEST(DrawMarkdown, keeps_room_for_the_sections_after_a_long_one) {
   Document document = with_word("x");
   document.sections.insert(document.sections.begin(),
                            {.title = "Long", .blocks = {List{{1000, {.text = "an item"}}}}});
-  EXPECT_THAT(draw_markdown(document, 2000), AllOf(HasSubstr("fix: x"), HasSubstr("| n1 |")));
+  EXPECT_THAT(draw_markdown(document, 2000), AllOf(HasSubstr("**fix:** x"), HasSubstr("| n1 |")));
 }
 
 TEST(DrawHtml, links_the_sections_and_folds_items) {
@@ -101,7 +101,7 @@ TEST(DrawHtml, links_the_sections_and_folds_items) {
       AllOf(HasSubstr("<a href=\"#part3\">Picture</a>"), HasSubstr(">Picture</h2>\n<svg></svg>"),
             HasSubstr("<td><span class=\"bad\">x</span></td>"),
             HasSubstr("<li id=\"s\"><details open><summary>step</summary>"),
-            HasSubstr("<a href=\"#s\">after</a>"), Not(HasSubstr("Empty")), Not(HasSubstr("script"))));
+            HasSubstr("<a href=\"#s\"><b>after</b></a>"), Not(HasSubstr("Empty")), Not(HasSubstr("script"))));
 }
 
 TEST(Draw, never_takes_text_for_markup) {

@@ -39,7 +39,8 @@ struct HtmlDrawer {
     return paragraph.text.empty() ? "" : element("p", in_tone(paragraph.tone, message_html(paragraph.text)));
   }
   std::string operator()(const ListItem& item) const {
-    std::string label = in_tone(item.tone, markup_text(label_words(item)));
+    std::string label =
+        in_tone(item.tone == Tone::plain ? Tone::strong : item.tone, markup_text(label_words(item)));
     if (!item.link.empty()) label = fmt::format("<a href=\"#{}\">{}</a>", markup_text(item.link), label);
     std::string line =
         label.empty() ? in_tone(item.tone, message_html(item.text)) : label + ' ' + message_html(item.text);
@@ -83,7 +84,7 @@ struct HtmlDrawer {
            "</table>\n";
   }
   std::string operator()(const Listing& listing) const {
-    return listing.lines.empty() ? "" : scrolled(element("pre", data_html(listing.lines)));
+    return trim(listing.lines).empty() ? "" : scrolled(element("pre", data_html(listing.lines)));
   }
   std::string operator()(const Figure& figure) const { return figure.html; }
 };

@@ -1,10 +1,9 @@
-#include "render/markdown.h"
-
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstddef>
 #include <limits>
+#include <map>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -19,6 +18,19 @@
 
 namespace kiln::render {
 namespace {
+
+/// Escapes text for a line of Markdown, so that none of it is markup, HTML, a mention or a reference.
+std::string plain(std::string_view text) {
+  static const std::map<char, std::string_view> kEntities{
+      {'&', "&amp;"}, {'<', "&lt;"}, {'>', "&gt;"}, {'@', "&#64;"}, {'#', "&#35;"}};
+  std::string escaped;
+  for (const char letter : one_line(text)) {
+    if (std::string_view("\\`*_[]~|").contains(letter)) escaped += '\\';
+    const auto entity = kEntities.find(letter);
+    escaped += entity == kEntities.end() ? std::string_view(&letter, 1) : entity->second;
+  }
+  return escaped;
+}
 
 std::string emphasised(std::string_view text, Tone tone) {
   const bool is_bold = !text.empty() && tone != Tone::plain && tone != Tone::dim;
@@ -91,7 +103,7 @@ class MarkdownSection {
   void draw(const ListItem& item, const std::string& indent, bool has_parent) {
     const std::string_view label = label_words(item);
     const std::string text = label.empty() ? emphasised(item.text, item.tone)
-                                           : emphasised(label, item.tone) + ' ' + plain(item.text);
+                                           : emphasised(label, Tone::strong) + ' ' + plain(item.text);
     const std::string note = item.note.empty() ? "" : " (" + plain(item.note) + ')';
     const bool is_shown = has_parent && take(indent + "- " + text + note + '\n');
     left_out_ += has_parent ? 0 : 1;
