@@ -20,8 +20,8 @@
 #include "render/line.h"
 #include "render/progress.h"
 #include "render/samples_for_test.h"
+#include "render/status/status_document.h"
 #include "render/status_json.h"
-#include "render/status_text.h"
 #include "render/style.h"
 #include "survey/status.h"
 

@@ -11,8 +11,8 @@
 
 #include "base/text.h"
 #include "model/state.h"
+#include "render/document/draw.h"
 #include "render/graphviz.h"
-#include "render/html_page.h"
 #include "render/name_ranges.h"
 #include "render/picture.h"
 #include "render/picture_overview.h"

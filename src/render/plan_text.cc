@@ -9,12 +9,12 @@
 #include "model/silence.h"
 #include "render/document/draw.h"
 #include "render/html.h"
-#include "render/html_page.h"
 #include "render/picture.h"
 #include "render/picture_html.h"
 #include "render/plan/notices.h"
 #include "render/plan/plan_document.h"
 #include "render/plan_markdown.h"
+#include "render/status/status_document.h"
 
 namespace kiln::render {
 
@@ -34,18 +34,12 @@ std::string plan_html(const Plan& plan, const Answers& answers, const Desired& d
   Document document = plan_document(plan, answers, options, PlanRoom::page, kMarkdownStyle,
                                     {picture_html(make_picture(desired, status, &plan), graphviz)});
   document.about += " Created " + made_at + '.';
-  Page observed;
-  if (status) add_status(*status, observed);
-  std::ranges::copy(observed.sections(), std::back_inserter(document.sections));
+  if (status) std::ranges::move(status_tables(*status, true), std::back_inserter(document.sections));
   return draw_html(document);
 }
 
 std::string troubles_text(const std::vector<Finding>& troubles, const Style& style) {
   return troubles.empty() ? "" : draw_text(troubles_section(troubles), style) + '\n';
-}
-
-std::string beside_text(const std::vector<Beside>& beside, const Style& style, bool verbose) {
-  return beside.empty() ? "" : draw_text(beside_section(beside, verbose), style) + '\n';
 }
 
 std::string answers_text(const Answers& answers) {

@@ -33,10 +33,6 @@ inline std::string plan_text(const Plan& plan, const Answers& answers, const Sty
 /// What is as the file has it and does not work, each with what would mend it; "" if there is nothing.
 std::string troubles_text(const std::vector<Finding>& troubles, const Style& style);
 
-/// "unmanaged: 2 ACLs, 1 logical switch": what others have, counted; then what they have set on kiln's
-/// own, or all of it. "" if there is nothing.
-std::string beside_text(const std::vector<Beside>& beside, const Style& style, bool verbose);
-
 /// "4 of 5 hosts reachable (unreachable: n3)"
 std::string answers_text(const Answers& answers);
 

@@ -3,26 +3,23 @@
 #include <map>
 
 #include "model/silence.h"
-#include "render/line.h"
 #include "render/table.h"
 
 namespace kiln::render {
 
-std::string readiness_text(const std::vector<Readiness>& nodes, const Style& style) {
-  if (nodes.empty()) return "";
+Section readiness_section(const std::vector<Readiness>& nodes) {
   Table table({"NODE", "OVN", "NB SCHEMA", "SB SCHEMA", "STATE"});
   std::map<std::string, std::vector<HostName>> by_next;
   for (const Readiness& one : nodes) {
     table.row(
-        {one.node, or_dash(one_line(one.package)), or_dash(one_line(one.northbound)),
-         or_dash(one_line(one.southbound)),
+        {one.node, or_dash(one.package), or_dash(one.northbound), or_dash(one.southbound),
          one.why_not.empty() ? Table::Cell("ready", Tone::good) : Table::Cell(one.why_not, Tone::warn)});
     if (!one.next.empty()) by_next[one.next].push_back(one.node);
   }
-  std::string text = style.paint(Tone::strong, "Upgrade or attention required") + '\n' + table.text(style, 2);
+  List list;
   for (const auto& [next, hosts] : by_next)
-    text += hanging("  next: ", hosts_in_short(hosts) + ": " + next, style);
-  return text;
+    list.items.push_back({.label = "next: ", .text = hosts_in_short(hosts) + ": " + next});
+  return {.title = "Upgrade or attention required", .blocks = {table, list}, .text_title = TextTitle::bare};
 }
 
 }  // namespace kiln::render

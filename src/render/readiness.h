@@ -1,14 +1,13 @@
 #pragma once
 
-#include <string>
 #include <vector>
 
 #include "model/readiness.h"
-#include "render/style.h"
+#include "render/document/document.h"
 
 namespace kiln::render {
 
-/// A row for each node, and below them what makes those ready that are not; "" of none.
-std::string readiness_text(const std::vector<Readiness>& nodes, const Style& style);
+/// A row for each node, and below them what makes those ready that are not.
+Section readiness_section(const std::vector<Readiness>& nodes);
 
 }  // namespace kiln::render

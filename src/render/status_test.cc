@@ -6,8 +6,8 @@
 #include "render/golden_for_test.h"
 #include "render/json_text.h"
 #include "render/samples_for_test.h"
+#include "render/status/status_document.h"
 #include "render/status_json.h"
-#include "render/status_text.h"
 
 namespace kiln::render {
 

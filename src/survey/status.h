@@ -159,8 +159,10 @@ struct Checks {
 Status read_status(const RunInput& of_file, engine::Seams& seams, const engine::Limits& limits,
                    const Checks* checks = nullptr);
 
-/// Adds the differences from the configuration, and each unhealthy row of the tables unless a check has
-/// found a failure of its subject.
+/// The slug of the findings that `Status::pending` gives.
+inline constexpr const char* kDifferences = "plan";
+/// Adds the differences from the configuration, the warnings about commits and pauses, and each unhealthy row
+/// of the tables unless a check has found a failure of its subject.
 void add_own_findings(Status& status);
 
 }  // namespace kiln::survey

@@ -56,10 +56,17 @@ class StatusFindings {
 
   void add_differences() {
     const engine::Pending& pending = status_.pending;
-    for (const std::string& error : pending.errors) add("plan", "", "error: " + error);
-    if (!pending.unknown.empty()) add("plan", "", "unknown: " + engine::unknown_in_short(pending));
-    if (!pending.waiting.empty()) add("plan", "", "waiting: " + engine::waiting_in_short(pending));
-    if (!pending.changes.empty()) add("plan", "", engine::changes_in_short(pending));
+    for (const std::string& error : pending.errors) add(kDifferences, "", "error: " + error);
+    if (!pending.unknown.empty()) add(kDifferences, "", "unknown: " + engine::unknown_in_short(pending));
+    if (!pending.waiting.empty()) add(kDifferences, "", "waiting: " + engine::waiting_in_short(pending));
+    if (!pending.changes.empty()) add(kDifferences, "", engine::changes_in_short(pending));
+    std::vector<std::string> warnings = status_.pauses;
+    if (!status_.older_commit.empty()) warnings.push_back(status_.older_commit);
+    if (!status_.newer_commit.empty())
+      warnings.push_back("the configuration is at the newer commit " + status_.newer_commit +
+                         ", which is not applied");
+    for (std::string& text : warnings)
+      status_.findings.push_back({.evidence = std::move(text), .severity = Health::warn, .slug = "commits"});
   }
 
  private:

@@ -8,8 +8,8 @@
 #include "cli/session.h"
 #include "doctor/doctor.h"
 #include "render/json_text.h"
+#include "render/status/status_document.h"
 #include "render/status_json.h"
-#include "render/status_text.h"
 
 namespace kiln::cli {
 namespace {
@@ -38,6 +38,8 @@ CommandSpec status_command() {
           .detail =
               "Reads the current state from the hosts. Exits with 1 if anything is down, is running but "
               "unhealthy, or differs from the configuration.\n\n"
+              "It runs every check of `kiln doctor` that sends no packets. Their warnings do not change the "
+              "exit code.\n\n"
               "With more than 12 nodes, the output is a summary, and -v lists everything.",
           .example = "kiln status --json",
           .takes_file = true,

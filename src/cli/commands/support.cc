@@ -7,7 +7,7 @@
 #include "doctor/doctor.h"
 #include "engine/tools.h"
 #include "render/doctor_text.h"
-#include "render/status_text.h"
+#include "render/status/status_document.h"
 #include "sandbox/sandbox.h"
 
 namespace kiln::cli {

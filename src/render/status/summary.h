@@ -9,6 +9,6 @@ namespace kiln::render {
 
 /// The status of a large fleet on one screen, without the verdict: its problems, then a line of totals for
 /// each table of the full status.
-std::string fleet_status_text(const survey::Status& status, const Style& style);
+std::string status_summary(const survey::Status& status, const Style& style);
 
 }  // namespace kiln::render

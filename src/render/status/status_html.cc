@@ -1,0 +1,65 @@
+#include <string>
+#include <vector>
+
+#include "render/document/draw.h"
+#include "render/html.h"
+#include "render/picture.h"
+#include "render/picture_html.h"
+#include "render/port_list.h"
+#include "render/status/status_document.h"
+
+namespace kiln::render {
+namespace {
+
+/// Shows the rows that contain every word of the search field.
+constexpr const char* kSearchScript = R"js(
+const search = document.querySelector("#search");
+const field = search.querySelector("input");
+const rows = [...document.querySelectorAll("#ports tr")].slice(1);
+const texts = rows.map(row => [...row.cells].map(cell => cell.textContent).join(" ").toLowerCase());
+field.oninput = () => {
+  const words = field.value.toLowerCase().split(/\s+/);
+  rows.forEach((row, at) => row.hidden = !words.every(word => texts[at].includes(word)));
+  search.querySelector("output").value = rows.filter(row => !row.hidden).length + " of " + rows.length;
+};
+field.oninput();
+search.hidden = false;
+)js";
+/// The SHA-256 of the script in base64. A unit test compares the two.
+constexpr const char* kSearchScriptDigest = "9QgSCE0HL87SQlkUIsqSiCxCCdySi6tawGVupjDl2y8=";
+
+/// The table of `kiln ports`. Without scripts, the search field stays hidden and the table shows every port.
+Section ports_section(const std::vector<survey::ListedPort>& ports) {
+  if (ports.empty()) return {};
+  Table table(port_headings());
+  for (const survey::ListedPort& port : ports) {
+    const std::vector<std::string> cells = port_cells(port);
+    table.row({cells.begin(), cells.end()});
+  }
+  return {.title = "Ports",
+          .blocks = {Figure{R"(<p id="search" hidden><label>Search <input type="search" size="30" )"
+                            R"(placeholder="name, address, group or state"></label> <output></output></p>)"
+                            "\n<div id=\"ports\">\n"},
+                     table, Figure{"</div>\n"}}};
+}
+
+}  // namespace
+
+std::string status_html(const survey::Status& status, const Desired& desired, const std::string& made_at,
+                        const std::string& reachability, const std::vector<survey::ListedPort>& ports,
+                        const Graphviz& graphviz) {
+  Document document =
+      status_document(status, true,
+                      {{.title = "Reachability", .blocks = {Figure{reachability}}},
+                       {.title = "Picture",
+                        .blocks = {Figure{picture_html(make_picture(desired, &status, nullptr), graphviz)}}},
+                       ports_section(ports)});
+  document.about = "Inspected " + made_at + ". " + document.about;
+  if (!ports.empty()) {
+    document.script = kSearchScript;
+    document.script_digest = kSearchScriptDigest;
+  }
+  return draw_html(document);
+}
+
+}  // namespace kiln::render
