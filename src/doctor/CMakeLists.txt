@@ -7,5 +7,5 @@ kiln_layer(doctor RANK 11
     trials/tunnels.cc trials/uplinks.cc
   DEPENDS base ovsdb pki model catalog rows network resources health transport config planner engine checks survey
   TESTS daemons_test.cc doctor_for_test.cc doctor_test.cc measurements_test.cc nft_ruleset_test.cc
-    other_software_test.cc scale_test.cc
+    other_software_test.cc scale_test.cc status_test.cc
     trials/tunnels_test.cc)

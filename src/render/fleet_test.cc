@@ -74,7 +74,7 @@ TEST(FleetStatus, shows_problems_first_and_merges_those_of_several_nodes) {
   status.databases[1].members[1].role = "candidate";
   status.certificates.back().days_left = 9;
   for (std::size_t i = 500; i <= 600; ++i)
-    status.troubles.push_back({{"chassis", node(i)},
+    status.findings.push_back({{"chassis", node(i)},
                                node(i),
                                "ovn-controller is not connected to OVN_Southbound",
                                "run `journalctl -u ovn-controller` on that node to see why"});
@@ -114,7 +114,7 @@ TEST(FleetStatus, fits_one_screen_when_every_node_has_a_different_problem) {
   for (std::size_t i = 3; i < 503; ++i)
     make_unreachable(status.nodes[i], "\x1b[2J\n" + std::to_string(i) + std::string(400, 'x'));
   for (std::size_t i = 600; i < 900; ++i)
-    status.troubles.push_back({{"chassis", node(i)}, node(i), "fault " + std::to_string(i), "repair it"});
+    status.findings.push_back({{"chassis", node(i)}, node(i), "fault " + std::to_string(i), "repair it"});
   const std::string text = status_text(status, kScreen);
   expect_one_screen(text);
   EXPECT_TRUE(text.contains("n600: fault 600")) << "one topic does not displace the others\n" << text;

@@ -45,7 +45,8 @@ std::string folded_boxes(Picture::Box summary, const std::set<Picture::Key>& key
   for (const Picture::Key& key : in_list_order(keys)) {
     const Picture::Box& box = picture.boxes.at(key);
     inherit_marks(summary, box);
-    items += "<li><b>" + toned(box_tone(box), box.marked_title()) + "</b>";
+    items += std::string("<li><b><span class=\"") + box_tone(box) + "\">" + markup_text(box.marked_title()) +
+             "</span></b>";
     for (const std::string& line : box.lines) items += "<br>" + markup_text(line);
     items += "</li>\n";
   }

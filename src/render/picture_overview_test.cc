@@ -76,7 +76,7 @@ TextSet link_texts(const Picture& picture) {
 TEST(PictureOverview, merges_equal_tenants_and_keeps_changed_and_unhealthy_ones_apart) {
   survey::Status status;
   status.pending.verbs = {{{"port-group", "db17"}, Verb::update}};
-  status.troubles = {{{"logical-switch-port", "db5/a"}, kCluster, "is down", ""}};
+  status.findings = {{{"logical-switch-port", "db5/a"}, kCluster, "is down", ""}};
   const Picture overview = draw_overview(picture_of(peered_tenants(100), status), {}).picture;
   EXPECT_THAT(box_texts(overview),
               TextSet({"router shared: ", "98 routers: t1..t4, t6..t16,; t18..t100; 196 switches",

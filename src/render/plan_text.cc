@@ -11,7 +11,6 @@
 #include "render/html.h"
 #include "render/picture.h"
 #include "render/picture_html.h"
-#include "render/plan/notices.h"
 #include "render/plan/plan_document.h"
 #include "render/plan_markdown.h"
 #include "render/status/status_document.h"
@@ -36,10 +35,6 @@ std::string plan_html(const Plan& plan, const Answers& answers, const Desired& d
   document.about += " Created " + made_at + '.';
   if (status) std::ranges::move(status_tables(*status, true), std::back_inserter(document.sections));
   return draw_html(document);
-}
-
-std::string troubles_text(const std::vector<Finding>& troubles, const Style& style) {
-  return troubles.empty() ? "" : draw_text(troubles_section(troubles), style) + '\n';
 }
 
 std::string answers_text(const Answers& answers) {

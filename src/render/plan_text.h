@@ -30,9 +30,6 @@ inline std::string plan_text(const Plan& plan, const Answers& answers, const Sty
   return plan_text(plan, answers, style, {.verbose = verbose, .full = full});
 }
 
-/// What is as the file has it and does not work, each with what would mend it; "" if there is nothing.
-std::string troubles_text(const std::vector<Finding>& troubles, const Style& style);
-
 /// "4 of 5 hosts reachable (unreachable: n3)"
 std::string answers_text(const Answers& answers);
 

@@ -47,7 +47,7 @@ survey::Status healthy_status() {
     survey::DatabaseClusterStatus database{name, "0f3a", "7.11.0", "n1", {}, ""};
     for (const std::string node : {"n1", "n2", "n3"})
       database.members.push_back({node, "5d1a" + node, node == "n1" ? "leader" : "follower", "cluster member",
-                                  "ssl:192.0.2.1:6643", "7.11.0", "7.11.0", 0});
+                                  "ssl:192.0.2.1:6643", "7.11.0", "7.11.0", 0, true});
     status.databases.push_back(std::move(database));
   }
   return status;
@@ -67,6 +67,7 @@ survey::Status troubled_status() {
   status.certificates[0].days_left = 9;
   status.certificates[1].days_left = -3;
   status.certificates[2] = {"n3", "ovn-northbound", "", 0, "could not be read: n3 is unreachable"};
+  add_own_findings(status);
   return status;
 }
 

@@ -68,7 +68,7 @@ TEST(StatusText, logical_networks) {
                                "start a backend",
                                Passing::by_hand,
                                {.file = "kiln.toml", .line = 20}}};
-  status.troubles = {{{"logical-router", "vpn"},
+  status.findings = {{{"logical-router", "vpn"},
                       kCluster,
                       "the gateway is unbound: chassis n3 has not claimed it",
                       "check that ovn-controller runs there and is connected",

@@ -94,11 +94,12 @@ survey::Status full_status() {
   status.bgp.back().vrf = resources::VrfSeen();
   status.bgp.back().vrf->advertised = {""};
   status.certificates.emplace_back();
-  status.troubles = {kTrouble};
+  status.findings = {kTrouble, kTrouble};
+  status.findings.back().severity = Health::unknown;
   status.networks.routers.emplace_back().candidates = {""};
   status.networks.vips = {{"", "", "", {""}, {""}}};
   status.networks.down_ports = {{"", "", "", {"kiln.toml", 1, 1, 1, 2}}};
-  status.networks.unchecked = {""};
+
   status.beside.emplace_back();
   status.pending.changes = status.pending.unknown = status.pending.errors = {""};
   return status;
@@ -176,7 +177,8 @@ TEST(Outputs, history_with_rollback) {
 
 TEST(Outputs, status_with_warnings) {
   survey::Status status;
-  status.networks.warnings = {kTrouble};
+  status.findings = {kTrouble};
+  status.findings.back().severity = Health::warn;
   expect_output("status.warnings", {json{{"warnings", render::status_json(status).at("warnings")}}});
 }
 

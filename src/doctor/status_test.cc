@@ -8,8 +8,10 @@
 #include "engine/fakes_for_test.h"
 #include "resources/nb/roster.h"
 
-namespace kiln::survey {
+namespace kiln::doctor {
 namespace {
+
+using survey::Status;
 
 const std::vector<std::string> kUnits = {"ovn-ovsdb-server-nb.service", "ovn-ovsdb-server-sb.service",
                                          "ovn-northd.service",          "ovn-controller.service",
@@ -114,7 +116,7 @@ TEST(Status, a_member_that_the_leader_does_not_hear_is_told_though_its_row_is_we
   }
   const Status status = read_status(engine::centrals(2), bench.seams, bench.limits);
   EXPECT_EQ(status.databases[0].members[0].lag, 20) << "what it has confirmed, whatever it says of itself";
-  EXPECT_TRUE(std::ranges::any_of(status.troubles, [](const Finding& trouble) {
+  EXPECT_TRUE(std::ranges::any_of(status.findings, [](const Finding& trouble) {
     return trouble.evidence ==
            "the leader on n2 has had no reply from this member for 63 s, so it does not count towards the "
            "quorum";
@@ -236,4 +238,4 @@ TEST(Pending, is_the_last_word_of_doctor) {
 }
 
 }  // namespace
-}  // namespace kiln::survey
+}  // namespace kiln::doctor
