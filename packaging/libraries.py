@@ -15,7 +15,8 @@ import sys
 from pathlib import Path
 from urllib.parse import quote
 
-ALWAYS_SHIPPED = ("libgit2.", "libsimdjson.", "libfmt.", "libmbed", "libhttp_parser.", "libssh2.", "libpugixml.")
+ALWAYS_SHIPPED = ("libgit2.", "libsimdjson.", "libfmt.", "libmbed", "libhttp_parser.", "libssh2.", "libpugixml.",
+                  "libutf8proc.")
 COMPILED_IN = ("CLI/CLI.hpp", "boost/version.hpp", "nlohmann/json.hpp", "toml++/toml.h")
 COMMON_LICENCES = Path("/usr/share/common-licenses")
 

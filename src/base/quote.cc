@@ -1,6 +1,6 @@
 #include "base/quote.h"
 
-#include <cstdint>
+#include <openssl/evp.h>
 
 #include "base/assert.h"
 
@@ -50,18 +50,15 @@ std::string escape_for_printf(std::string_view bytes) {
 }
 
 std::string decode_base64(std::string_view text) {
-  std::string bytes;
-  std::uint32_t group = 0;
-  int bits = 0;
-  for (const char c : text) {
-    const std::size_t value = kAlphabet.find(c);
-    if (value == std::string_view::npos) break;  // padding, or the end of what base64(1) wrote
-    group = group << 6 | static_cast<std::uint32_t>(value);
-    bits += 6;
-    if (bits < 8) continue;
-    bits -= 8;
-    bytes += static_cast<char>((group >> bits) & 0xff);
-  }
+  // OpenSSL takes only whole groups of four digits, so the last one is filled with zeros.
+  std::string digits(text.substr(0, text.find_first_not_of(kAlphabet)));
+  const std::size_t size = digits.size() * 6 / 8;
+  digits.resize((digits.size() + 3) / 4 * 4, 'A');
+  std::string bytes(digits.size(), '\0');
+  const int decoded =
+      EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
+                      reinterpret_cast<const unsigned char*>(digits.data()), static_cast<int>(digits.size()));
+  bytes.resize(decoded < 0 ? 0 : size);
   return bytes;
 }
 

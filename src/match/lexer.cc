@@ -15,6 +15,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
+#include "base/utf8.h"
 #include "match/expression.h"
 
 namespace kiln::match {
@@ -70,13 +71,6 @@ std::optional<Bits> address_bits(int family, std::string_view word) {
   return bits;
 }
 
-void append_utf8(std::string& text, unsigned code) {
-  const int more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  constexpr std::array<unsigned, 4> kLead{0x00, 0xc0, 0xe0, 0xf0};
-  text += static_cast<char>(kLead[static_cast<std::size_t>(more)] | code >> (6 * more));
-  for (int i = more - 1; i >= 0; --i) text += static_cast<char>(0x80U | (code >> (6 * i) & 0x3fU));
-}
-
 /// Consumes `\uXXXX` from the front of `rest`.
 std::optional<unsigned> take_code_unit(std::string_view& rest) {
   if (!rest.starts_with("\\u") || rest.size() < 6) return std::nullopt;
@@ -105,21 +99,10 @@ std::optional<std::string> unescaped(std::string_view rest) {
         if (!low || *low >> 10 != 0xdc00 >> 10) return std::nullopt;
         code = 0x10000 + ((*code & 0x3ff) << 10 | (*low & 0x3ff));
       }
-      append_utf8(text, *code);
+      text += encode_character(*code);
     }
   }
   return text;
-}
-
-/// "U+00A0" for one character in UTF-8.
-std::string code_point_name(std::string_view character) {
-  unsigned code = static_cast<unsigned char>(character[0]);
-  if (character.size() > 1) code &= 0x7fU >> character.size();
-  for (const char c : character.substr(1)) code = code << 6 | (static_cast<unsigned char>(c) & 0x3fU);
-  std::string digits;
-  for (; code != 0 || digits.size() < 4; code >>= 4)
-    digits.insert(digits.begin(), "0123456789ABCDEF"[code & 15]);
-  return "U+" + digits;
 }
 
 }  // namespace
@@ -270,8 +253,9 @@ Token Lexer::symbol() {
   if (c == '\'') return invalid("unexpected `'`", "put the name of a port in double quotes");
   if (c == '/') return invalid("unexpected `/`", "write a mask directly after its value, without spaces");
   if (c > ' ' && c <= '~') return invalid("unexpected `" + std::string(1, c) + '`', "remove it");
-  while (at_ - start_ < 4 && (static_cast<unsigned char>(peek()) & 0xc0) == 0x80) ++at_;
-  return invalid("unexpected character " + code_point_name(text_.substr(start_, at_ - start_)),
+  const Utf8Character character = first_character(text_.substr(start_));
+  at_ = start_ + character.bytes.size();
+  return invalid("unexpected character " + code_point_name(character.point),
                  "retype it with plain ASCII spaces, quotes and operators");
 }
 

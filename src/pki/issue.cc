@@ -5,6 +5,7 @@
 #include "base/address.h"
 #include "base/assert.h"
 #include "base/text.h"
+#include "base/utf8.h"
 
 namespace kiln::pki {
 namespace {
@@ -102,8 +103,7 @@ Result<X509Certificate> new_certificate(Random& random) {
 }
 
 Result<> add_name(X509_NAME* name, const char* field, const std::string& text) {
-  const auto characters = static_cast<std::size_t>(std::ranges::count_if(
-      text, [](char c) { return (static_cast<unsigned char>(c) & 0xc0) != 0x80; }));  // not a continuation
+  const std::size_t characters = code_points(text);
   const std::string named = "the name `" + shown(text) + "` in a certificate (" + field + ')';
   if (text.empty()) return fail(ErrorCode::failed, named + " is empty");
   if (characters > kLongestName)

@@ -3,9 +3,9 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 
-#include <algorithm>
 #include <array>
 
+#include "base/utf8.h"
 #include "pki/digest.h"
 
 namespace kiln::pki {
@@ -39,16 +39,10 @@ std::unexpected<Error> openssl_error(ErrorCode code, const std::string& doing) {
 std::string shown(std::string_view text) {
   constexpr std::size_t kMost = 80;
   std::string copy;
-  for (std::size_t at = 0; at < text.size();) {
-    unsigned long character = 0;
-    const auto* bytes = reinterpret_cast<const unsigned char*>(text.data()) + at;
-    const int length =
-        UTF8_getc(bytes, static_cast<int>(std::min<std::size_t>(text.size() - at, 6)), &character);
-    const bool printable = length > 0 && character >= 0x20 && (character < 0x7f || character > 0x9f);
-    const std::size_t step = length > 0 ? static_cast<std::size_t>(length) : 1;
-    if (copy.size() + step > kMost) return copy + "…";
-    copy += printable ? text.substr(at, step) : "?";
-    at += step;
+  while (!text.empty()) {
+    const auto [bytes, point, valid] = take_character(text);
+    if (copy.size() + bytes.size() > kMost) return copy + "…";
+    copy += valid && !is_control_character(point) ? bytes : "?";
   }
   return copy;
 }

@@ -3,13 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <cstdint>
 #include <set>
 #include <utility>
 
 #include "base/secret.h"
 #include "base/text.h"
+#include "base/utf8.h"
 #include "render/line.h"
 #include "render/style.h"
 
@@ -28,70 +27,27 @@ struct Cell {
   std::size_t width = 1;
 };
 
-/// East Asian wide characters and emoji take two columns, combining marks none (a close guess; Unicode UAX
-/// 11).
-std::size_t width_of_point(char32_t point) {
-  constexpr std::array<std::pair<char32_t, char32_t>, 9> kWide = {{{0x1100, 0x115f},
-                                                                   {0x2e80, 0x303e},
-                                                                   {0x3041, 0xa4cf},
-                                                                   {0xac00, 0xd7a3},
-                                                                   {0xf900, 0xfaff},
-                                                                   {0xfe30, 0xfe6f},
-                                                                   {0xff00, 0xff60},
-                                                                   {0x1f300, 0x1faff},
-                                                                   {0x20000, 0x3fffd}}};
-  constexpr std::array<std::pair<char32_t, char32_t>, 4> kNone = {
-      {{0x0300, 0x036f}, {0x1ab0, 0x1aff}, {0x20d0, 0x20ff}, {0xfe00, 0xfe0f}}};
-  const auto in = [&](const auto& range) { return point >= range.first && point <= range.second; };
-  if (std::ranges::any_of(kNone, in)) return 0;
-  return std::ranges::any_of(kWide, in) ? 2 : 1;
-}
-
-/// Characters that would move the cursor or turn the text around.
-bool is_control(char32_t point) {
-  return point < 0x20 || (point >= 0x7f && point < 0xa0) || (point >= 0x200b && point <= 0x200f) ||
-         (point >= 0x202a && point <= 0x202e) || (point >= 0x2060 && point <= 0x206f) || point == 0xfeff;
-}
-
-/// Characters that look like an ordinary space, or like nothing.
-bool looks_blank(char32_t point) {
-  return point == 0xa0 || point == 0xad || point == 0x61c || point == 0x1680 || point == 0x180e ||
-         (point >= 0x2000 && point <= 0x200a) || point == 0x2028 || point == 0x2029 || point == 0x202f ||
-         point == 0x205f || point == 0x3000;
-}
-
-Cell cell_of(std::string_view octets, char32_t point, std::size_t column) {
+Cell cell_of(const Utf8Character& character, std::size_t column) {
+  const char32_t point = character.point;
   if (point == '\t') {
     const std::size_t width = 4 - column % 4;
     return {std::string(width, ' '), width};
   }
-  if (looks_blank(point) || (point > 0xff && is_control(point)))
-    return {fmt::format("<U+{:04X}>", static_cast<std::uint32_t>(point)), 8};
-  if (is_control(point)) return {"\xef\xbf\xbd", 1};
-  return {std::string(octets), width_of_point(point)};
+  if (is_invisible(point)) {
+    const std::string name = '<' + code_point_name(point) + '>';
+    return {name, name.size()};
+  }
+  if (!character.valid || is_control_character(point)) return {"\ufffd", 1};
+  return {std::string(character.bytes), display_width(point)};
 }
 
 /// One cell for each character; an octet that is not UTF-8 is a character of its own.
 std::vector<Cell> cells_of(std::string_view line) {
   std::vector<Cell> cells;
   std::size_t column = 0;
-  for (std::size_t at = 0; at < line.size();) {
-    const auto first = static_cast<unsigned char>(line[at]);
-    std::size_t length = first < 0x80 ? 1 : first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : first >= 0xc2 ? 2 : 0;
-    char32_t point = length <= 1 ? first : first & (0xff >> (length + 1));
-    bool good = length > 0 && at + length <= line.size();
-    for (std::size_t i = 1; good && i < length; ++i) {
-      const auto next = static_cast<unsigned char>(line[at + i]);
-      good = (next & 0xc0) == 0x80;
-      point = point << 6 | (next & 0x3f);
-    }
-    if (!good) {
-      length = 1;
-      point = 0;
-    }
-    cells.push_back(cell_of(line.substr(at, length), point, column));
+  while (!line.empty()) {
+    cells.push_back(cell_of(take_character(line), column));
     column += cells.back().width;
-    at += length;
   }
   return cells;
 }
@@ -162,11 +118,6 @@ std::size_t start_of_literal(std::string_view line) {
     if (shown != std::string_view::npos) return value + shown;
   }
   return line.size();
-}
-
-std::size_t code_points(std::string_view text) {
-  return static_cast<std::size_t>(
-      std::ranges::count_if(text, [](char c) { return (static_cast<unsigned char>(c) & 0xc0) != 0x80; }));
 }
 
 /// Cells [from, to) become the mask.

@@ -4,35 +4,34 @@
 
 #include <algorithm>
 
+#include "base/utf8.h"
 #include "base/visible_text.h"
 
 namespace kiln::render {
 namespace {
 
-bool continues(char byte) {
-  return (static_cast<unsigned char>(byte) & 0xC0U) == 0x80U;
+/// The longest start of the text that fits into `width` columns.
+std::string_view head(std::string_view text, std::size_t width) {
+  std::string_view rest = text;
+  while (!rest.empty() && display_width(first_character(rest).point) <= width)
+    width -= display_width(take_character(rest).point);
+  return text.substr(0, text.size() - rest.size());
 }
 
-/// The first `count` code points.
-std::string_view head(std::string_view text, std::size_t count) {
-  std::size_t end = 0;
-  while (end < text.size()) {
-    if (!continues(text[end]) && count-- == 0) break;
-    ++end;
-  }
-  return text.substr(0, end);
-}
-
-/// The last `count` code points.
-std::string_view tail(std::string_view text, std::size_t count) {
-  const std::size_t width = width_of(text);
-  return width <= count ? text : text.substr(head(text, width - count).size());
+/// The longest end that fits and does not start with a combining character.
+std::string_view tail(std::string_view text, std::size_t width) {
+  std::size_t left = width_of(text);
+  while (!text.empty() && (left > width || display_width(first_character(text).point) == 0))
+    left -= display_width(take_character(text).point);
+  return text;
 }
 
 }  // namespace
 
 std::size_t width_of(std::string_view text) {
-  return static_cast<std::size_t>(std::ranges::count_if(text, [](char byte) { return !continues(byte); }));
+  std::size_t width = 0;
+  while (!text.empty()) width += display_width(take_character(text).point);
+  return width;
 }
 
 std::string one_line(std::string_view text) {

@@ -7,7 +7,7 @@
 #include "base/seams.h"
 #include "render/style.h"
 
-/// Fitting text into lines. Widths are counted in code points.
+/// Fitting text into lines. Widths are counted in the columns of a terminal.
 
 namespace kiln::render {
 

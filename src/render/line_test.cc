@@ -14,8 +14,11 @@ using Lines = std::vector<std::string>;
 
 const Style kUtf8{false, true, 80};
 
-TEST(Line, widths_count_code_points) {
+TEST(Line, widths_count_the_columns_of_a_terminal) {
   EXPECT_EQ(width_of("a→ü"), 3U);
+  EXPECT_EQ(width_of("日本"), 4U);
+  EXPECT_EQ(width_of("u\u0308"), 1U);
+  EXPECT_EQ(pad("日本", 5), "日本 ");
 }
 
 TEST(Line, one_line_disarms_controls) {
@@ -28,6 +31,13 @@ TEST(Line, terminal_markup_and_json_show_an_override_as_an_escape) {
   EXPECT_EQ(markup_text(text), R"(ü\u202ex\u202c)");
   EXPECT_EQ(json_line(text), R"("ü\u202ex\u202c")");
   EXPECT_EQ(nlohmann::json::parse(json_text(text)), text);
+}
+
+TEST(Line, wide_and_combining_characters_are_kept_whole) {
+  EXPECT_EQ(cut("日本語の", 4, kUtf8), "日…");
+  EXPECT_EQ(elide("日本語の名前", 7, kUtf8), "日…前");
+  EXPECT_EQ(elide("a\u0308bcde\u0308f", 3, kUtf8), "a\u0308…f");
+  EXPECT_EQ(wrap("日本語の名前", 9), (std::vector<std::string>{"日本語の", "名前"}));
 }
 
 TEST(Line, elide_keeps_both_ends) {

@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "base/url.h"
+#include "base/utf8.h"
 #include "serve/api/json.h"
 #include "serve/curl.h"
 #include "transport/process.h"
@@ -50,7 +51,7 @@ std::string engine_url(BaseUrl url) {
 
 /// The engine would refuse these with a message that names no setting of kiln.
 Result<> check_registration(const ProviderRegistration& provider) {
-  constexpr std::ptrdiff_t kLongestPassword = 200;
+  constexpr std::size_t kLongestPassword = 200;
   const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '-'; };
   if (!std::ranges::all_of(provider.name, is_plain))
     return fail(ErrorCode::precondition, "the engine allows only letters, digits, `_` and `-` in --name");
@@ -58,8 +59,7 @@ Result<> check_registration(const ProviderRegistration& provider) {
     return fail(ErrorCode::precondition,
                 "the engine allows no path in `public-identity-url` of [provider]: give the Identity API its "
                 "own port or host name");
-  if (std::ranges::count_if(provider.password.reveal(), [](char c) { return (c & 0xc0) != 0x80; }) >
-      kLongestPassword)
+  if (code_points(provider.password.reveal()) > kLongestPassword)
     return fail(
         ErrorCode::precondition,
         "the engine stores passwords of at most 200 characters: choose a shorter one for " + provider.user);

@@ -11,6 +11,7 @@
 #include "base/number.h"
 #include "base/quote.h"
 #include "base/text.h"
+#include "base/visible_text.h"
 
 namespace kiln::transport {
 namespace {
@@ -111,11 +112,7 @@ std::string last_line(const std::string& text) {
 std::string last_words(const std::string& text) {
   constexpr std::size_t kLongest = 120;
   const std::string line = last_line(text);
-  if (line.size() <= kLongest) return line;
-  std::size_t end = kLongest;
-  const auto within_letter = [&] { return (static_cast<unsigned char>(line[end]) & 0xc0U) == 0x80; };
-  while (within_letter() && end > kLongest - 3) --end;  // a letter of UTF-8 has four bytes at most
-  return line.substr(0, end) + "…";
+  return line.size() <= kLongest ? line : std::string(utf8_prefix(line, kLongest)) + "…";
 }
 
 Fact unknown(const std::string& output, int code) {

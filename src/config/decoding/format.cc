@@ -14,6 +14,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "base/time_span.h"
+#include "base/utf8.h"
 #include "base/visible_text.h"
 #include "config/decoding/column_formats.h"
 #include "model/certified.h"
@@ -47,42 +48,32 @@ bool only(std::string_view text, std::initializer_list<std::string_view> allowed
   });
 }
 
-/// Unicode code points of well-formed UTF-8.
-std::vector<char32_t> decode(std::string_view text) {
-  std::vector<char32_t> points;
-  for (const char c : text) {
-    const auto octet = static_cast<unsigned char>(c);
-    if ((octet & 0xc0) == 0x80 && !points.empty())
-      points.back() = points.back() << 6 | (octet & 0x3f);
-    else
-      points.push_back(octet < 0x80 ? octet : octet & (octet >= 0xf0 ? 0x07 : octet >= 0xe0 ? 0x0f : 0x1f));
-  }
-  return points;
-}
-
-bool is_control(char32_t point) {
-  return point < 0x20 || (point >= 0x7f && point < 0xa0) || (point >= 0x200b && point <= 0x200f) ||
+/// These are fewer than is_invisible() knows. With more of them, valid configurations would become invalid.
+bool is_unprintable(char32_t point) {
+  return is_control_character(point) || (point >= 0x200b && point <= 0x200f) ||
          (point >= 0x202a && point <= 0x202e) || (point >= 0x2060 && point <= 0x206f) || point == 0xfeff;
 }
-bool is_space(char32_t point) {
-  return point == ' ' || point == 0xa0 || point == 0x1680 || (point >= 0x2000 && point <= 0x200a) ||
-         point == 0x2028 || point == 0x2029 || point == 0x202f || point == 0x205f || point == 0x3000;
+bool has_none(std::string_view text, bool (*is_refused)(char32_t)) {
+  while (!text.empty())
+    if (is_refused(take_character(text).point)) return false;
+  return true;
 }
 bool printable(std::string_view text) {
-  return !text.empty() && std::ranges::none_of(decode(text), is_control);
+  return !text.empty() && has_none(text, is_unprintable);
 }
 /// Like printable(), but allows the joiners that Persian, Indic scripts and emoji need after a character.
 bool printable_prose(std::string_view text) {
   char32_t before = 0;
-  for (const char32_t point : decode(text)) {
+  for (std::string_view rest = text; !rest.empty();) {
+    const char32_t point = take_character(rest).point;
     const bool joins = (point == 0x200c || point == 0x200d) && before >= 0x600;
-    if (is_control(point) && !joins) return false;
+    if (is_unprintable(point) && !joins) return false;
     before = point;
   }
   return !text.empty();
 }
 bool without_space(std::string_view text) {
-  return std::ranges::none_of(decode(text), is_space);
+  return has_none(text, is_space_character);
 }
 
 bool is_label(std::string_view text) {
@@ -590,11 +581,6 @@ std::string in_backticks(std::string_view text) {
   constexpr std::size_t kLongest = 80;
   if (text.size() <= kLongest) return fmt::format("`{}`", text);
   return fmt::format("`{}…`", utf8_prefix(text, kLongest));
-}
-
-std::size_t code_points(std::string_view text) {
-  return static_cast<std::size_t>(
-      std::ranges::count_if(text, [](char c) { return (static_cast<unsigned char>(c) & 0xc0) != 0x80; }));
 }
 
 }  // namespace kiln::config

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/utf8.h"
 #include "model/describe.h"
 
 namespace kiln::config {
@@ -36,8 +37,5 @@ std::string wanted(Format format);
 
 /// In backticks, cut where it is very long.
 std::string in_backticks(std::string_view text);
-
-/// How many characters a UTF-8 text has.
-std::size_t code_points(std::string_view text);
 
 }  // namespace kiln::config

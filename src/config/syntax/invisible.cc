@@ -2,79 +2,33 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <cstddef>
-#include <cstdint>
-#include <iterator>
 #include <utility>
 
+#include "base/utf8.h"
 #include "config/syntax/syntax_error.h"
 
 namespace kiln::config {
 namespace {
 
-struct InvisibleRange {
-  char32_t first;
-  char32_t last;
-  const char* name;
-  bool is_space;
-};
-
-constexpr InvisibleRange kInvisibleRanges[] = {{0x00a0, 0x00a0, "no-break space", true},
-                                               {0x00ad, 0x00ad, "soft hyphen", false},
-                                               {0x061c, 0x061c, "text direction mark", false},
-                                               {0x1680, 0x1680, "Ogham space", true},
-                                               {0x180e, 0x180e, "Mongolian vowel separator", false},
-                                               {0x2000, 0x200a, "typographic space", true},
-                                               {0x200b, 0x200b, "zero width space", false},
-                                               {0x200c, 0x200c, "zero width non-joiner", false},
-                                               {0x200d, 0x200d, "zero width joiner", false},
-                                               {0x200e, 0x200f, "text direction mark", false},
-                                               {0x2028, 0x2028, "line separator", false},
-                                               {0x2029, 0x2029, "paragraph separator", false},
-                                               {0x202a, 0x202e, "text direction control", false},
-                                               {0x202f, 0x202f, "narrow no-break space", true},
-                                               {0x205f, 0x205f, "mathematical space", true},
-                                               {0x2060, 0x2060, "word joiner", false},
-                                               {0x2061, 0x206f, "format control", false},
-                                               {0x3000, 0x3000, "ideographic space", true},
-                                               {0xfeff, 0xfeff, "byte order mark", false}};
-
-const InvisibleRange* invisible_range_of(char32_t point) {
-  const auto* found = std::ranges::find_if(kInvisibleRanges, [&](const InvisibleRange& range) {
-    return point >= range.first && point <= range.last;
-  });
-  return found == std::end(kInvisibleRanges) ? nullptr : found;
-}
-
-/// Removes the first character from a text that is not empty, and returns its bytes.
-std::string_view take_character(std::string_view& text) {
-  std::size_t size = 1;
-  while (size < text.size() && (static_cast<unsigned char>(text[size]) & 0xc0U) == 0x80U) ++size;
-  const std::string_view character = text.substr(0, size);
-  text.remove_prefix(size);
-  return character;
-}
-
-/// The code point if the character is invisible, otherwise 0. All of them have two or three bytes.
-char32_t invisible_point(std::string_view character) {
-  if (character.size() != 2 && character.size() != 3) return 0;
-  const unsigned first = static_cast<unsigned char>(character.front());
-  if (first < 0xc2U) return 0;
-  char32_t point = first & (0x7fU >> character.size());
-  for (const char byte : character.substr(1))
-    point = point << 6U | (static_cast<unsigned char>(byte) & 0x3fU);
-  return is_invisible(point) ? point : 0;
+/// utf8proc has no names. These are the characters that most often come with copied text.
+std::string_view name_of_invisible(char32_t point) {
+  static const std::map<char32_t, std::string_view> kNames = {
+      {0x00a0, "no-break space"},        {0x00ad, "soft hyphen"},       {0x200b, "zero width space"},
+      {0x200c, "zero width non-joiner"}, {0x200d, "zero width joiner"}, {0x200e, "text direction mark"},
+      {0x200f, "text direction mark"},   {0x2028, "line separator"},    {0x2029, "paragraph separator"},
+      {0x202f, "narrow no-break space"}, {0x2060, "word joiner"},       {0x3000, "ideographic space"},
+      {0xfeff, "byte order mark"}};
+  if (const auto name = kNames.find(point); name != kNames.end()) return name->second;
+  if (point >= 0x202a && point <= 0x202e) return "text direction control";
+  return is_space_character(point) ? "typographic space" : "format control";
 }
 
 std::string with_invisible_shown(std::string_view text) {
   std::string shown;
   while (!text.empty()) {
-    const std::string_view character = take_character(text);
-    if (const char32_t point = invisible_point(character); point != 0)
-      shown += fmt::format("<U+{:04X}>", static_cast<std::uint32_t>(point));
-    else
-      shown += character;
+    const auto [bytes, point, valid] = take_character(text);
+    shown += is_invisible(point) ? '<' + code_point_name(point) + '>' : std::string(bytes);
   }
   return shown;
 }
@@ -102,23 +56,18 @@ void name_invisible_in(Diag& diag, char32_t point) {
 
 }  // namespace
 
-bool is_invisible(char32_t point) {
-  return invisible_range_of(point) != nullptr;
-}
-
 std::string describe_invisible(char32_t point) {
-  return fmt::format("the invisible character U+{:04X} ({})", static_cast<std::uint32_t>(point),
-                     invisible_range_of(point)->name);
+  return fmt::format("the invisible character {} ({})", code_point_name(point), name_of_invisible(point));
 }
 
 std::string help_for_invisible(char32_t point) {
-  return invisible_range_of(point)->is_space ? "remove the character, or replace it with an ordinary space"
-                                             : "remove the character";
+  return is_space_character(point) ? "remove the character, or replace it with an ordinary space"
+                                   : "remove the character";
 }
 
 char32_t first_invisible(std::string_view text) {
   while (!text.empty())
-    if (const char32_t point = invisible_point(take_character(text)); point != 0) return point;
+    if (const char32_t point = take_character(text).point; is_invisible(point)) return point;
   return 0;
 }
 

@@ -11,9 +11,7 @@
 
 namespace kiln::config {
 
-bool is_invisible(char32_t point);
-
-/// "the invisible character U+00A0 (no-break space)". The character must be invisible.
+/// "the invisible character U+00A0 (no-break space)". The character must be is_invisible().
 std::string describe_invisible(char32_t point);
 
 /// Says whether to remove the character or to replace it with a space.

@@ -5,7 +5,7 @@
 
 #include "base/assert.h"
 #include "base/text.h"
-#include "config/decoding/format.h"
+#include "base/utf8.h"
 #include "config/syntax/read.h"
 #include "config/syntax/scan.h"
 #include "config/syntax/written.h"

@@ -7,7 +7,7 @@
 
 #include "base/secret.h"
 #include "base/text.h"
-#include "config/decoding/format.h"
+#include "base/utf8.h"
 #include "config/syntax/quotes.h"
 #include "config/syntax/read.h"
 #include "config/syntax/scan.h"

@@ -3,30 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdint>
 #include <utility>
 
 #include "base/secret.h"
+#include "base/utf8.h"
 #include "config/syntax/invisible.h"
 
 namespace kiln::config {
 namespace {
-
-/// Octets of the well-formed UTF-8 sequence at the start of `text` (Unicode 15, table 3-7); 0 if there is
-/// none.
-std::size_t sequence_length(std::string_view text) {
-  const auto octet = [&](std::size_t at) { return static_cast<unsigned char>(text[at]); };
-  const unsigned char first = octet(0);
-  if (first < 0x80) return 1;
-  const std::size_t length = first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : 2;
-  if (first < 0xc2 || first > 0xf4 || text.size() < length) return 0;
-  const unsigned char lowest = first == 0xe0 ? 0xa0 : first == 0xf0 ? 0x90 : 0x80;
-  const unsigned char highest = first == 0xed ? 0x9f : first == 0xf4 ? 0x8f : 0xbf;
-  if (octet(1) < lowest || octet(1) > highest) return 0;
-  for (std::size_t at = 2; at < length; ++at)
-    if (octet(at) < 0x80 || octet(at) > 0xbf) return 0;
-  return length;
-}
 
 /// Walks over the text and knows what is string and what is comment. Not a parser: a text that is not TOML
 /// passes, and the parser will say so.
@@ -37,10 +21,11 @@ class Scanner {
   std::optional<Diag> run() {
     while (at_ < text_.size()) {
       if (column_ == 1 && outside()) statement_ = at_;
-      if (sequence_length(text_.substr(at_)) == 0) return not_utf8();
+      const Utf8Character character = first_character(text_.substr(at_));
+      if (!character.valid) return not_utf8();
       if (depth_ > kDeepestNesting || dots_ >= kDeepestNesting) return too_deep();
       // toml++ 3.3.0 runs into its own "unreachable" at some of them.
-      if (state_ == State::code && code_point() >= 0x80) return not_ascii();
+      if (state_ == State::code && character.bytes.size() > 1) return not_ascii(character.point);
       if (column_ == 1 && state_ != State::string && text_.substr(at_).starts_with("<<<<<<< "))
         return merge_conflict();
       if (!skip_plain_characters()) step();
@@ -122,20 +107,10 @@ class Scanner {
   void advance(std::size_t count) {
     for (; count > 0 && at_ < text_.size(); --count) {
       const bool line_end = text_[at_] == '\n';
-      at_ += std::max<std::size_t>(1, sequence_length(text_.substr(at_)));
+      at_ += first_character(text_.substr(at_)).bytes.size();
       line_ += line_end ? 1 : 0;
       column_ = line_end ? 1 : column_ + 1;
     }
-  }
-
-  /// Of the well-formed character here.
-  char32_t code_point() const {
-    const std::size_t length = sequence_length(text_.substr(at_));
-    const unsigned first = static_cast<unsigned char>(text_[at_]);
-    char32_t point = length == 1 ? first : first & (0x7fU >> length);
-    for (const char c : text_.substr(at_ + 1, length - 1))
-      point = point << 6 | (static_cast<unsigned char>(c) & 0x3fU);
-    return point;
   }
 
   Span here() const {
@@ -156,10 +131,9 @@ class Scanner {
     return diags.all().front();
   }
 
-  Diag not_ascii() const {
-    const char32_t point = code_point();
+  Diag not_ascii(char32_t point) const {
     const bool is_quote = point >= 0x2018 && point <= 0x201f;
-    std::string character = fmt::format("the character U+{:04X}", static_cast<std::uint32_t>(point));
+    std::string character = "the character " + code_point_name(point);
     std::string help =
         is_quote ? "replace the typographic quotes with `\"`" : "put the key or the string in quotes";
     if (is_invisible(point)) {

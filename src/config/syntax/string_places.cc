@@ -9,18 +9,9 @@
 
 #include "base/diag.h"
 #include "base/text.h"
+#include "base/utf8.h"
 
 namespace kiln::config {
-namespace {
-
-/// The number of bytes of the UTF-8 character at the start of `text`, which must not be empty.
-std::size_t first_character_size(std::string_view text) {
-  std::size_t size = 1;
-  while (size < text.size() && (static_cast<unsigned char>(text[size]) & 0xc0U) == 0x80U) ++size;
-  return size;
-}
-
-}  // namespace
 
 /// Walks through the source of a TOML string, one character of its value at a time.
 class StringPlaces::Cursor {
@@ -61,9 +52,10 @@ class StringPlaces::Cursor {
 
  private:
   void move(std::size_t bytes) {
-    for (const char c : rest_.substr(0, bytes)) {
-      if (c == '\n') ++line_;
-      if ((static_cast<unsigned char>(c) & 0xc0U) != 0x80U) column_ = c == '\n' ? 1 : column_ + 1;
+    for (std::string_view passed = rest_.substr(0, bytes); !passed.empty();) {
+      const bool ends_line = take_character(passed).point == '\n';
+      line_ += ends_line ? 1 : 0;
+      column_ = ends_line ? 1 : column_ + 1;
     }
     rest_.remove_prefix(std::min(bytes, rest_.size()));
   }
@@ -97,8 +89,7 @@ std::string_view StringPlaces::source_from(const Span& span) {
   }
   const auto line = static_cast<std::size_t>(span.line);
   std::string_view rest = line <= starts.size() ? source.substr(starts[line - 1]) : "";
-  for (int column = 1; column < span.column && !rest.empty(); ++column)
-    rest.remove_prefix(first_character_size(rest));
+  for (int column = 1; column < span.column && !rest.empty(); ++column) take_character(rest);
   return rest;
 }
 
@@ -117,7 +108,7 @@ Span StringPlaces::part_of(const Span& whole, std::string_view text, std::size_t
       part.line = cursor.line();
       part.column = cursor.column();
     }
-    const std::string_view character = text.substr(at, first_character_size(text.substr(at)));
+    const std::string_view character = first_character(text.substr(at)).bytes;
     if (!cursor.pass(character)) return whole;
     at += character.size();
   }

@@ -8,6 +8,7 @@
 
 #include "base/secret.h"
 #include "base/text.h"
+#include "base/utf8.h"
 #include "config/decoding/format.h"
 #include "config/decoding/secret.h"
 #include "config/syntax/meant.h"

@@ -11,6 +11,7 @@
 
 #include "base/lower_case.h"
 #include "base/number.h"
+#include "base/utf8.h"
 #include "base/uuid.h"
 
 namespace kiln::serve {
@@ -32,8 +33,7 @@ Outcome<Json> decode_text(const Attribute& attribute, const Json& value) {
   if (!value.is_string()) return is_not(attribute, value, "a valid string");
   const std::string& content = text(value);
   if (content.contains('\0')) return bad_input(attribute.name, "it contains a NUL character");
-  const auto characters = std::ranges::count_if(content, [](char c) { return (c & 0xc0) != 0x80; });
-  if (std::cmp_greater(characters, attribute.longest()))
+  if (std::cmp_greater(code_points(content), attribute.longest()))
     return bad_input(attribute.name, fmt::format("it exceeds the maximum length of {}", attribute.longest()));
   if (attribute.has(kAnyCase)) {
     if (attribute.choices.empty()) return Json(lower_case(content));
