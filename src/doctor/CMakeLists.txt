@@ -6,6 +6,6 @@ kiln_layer(doctor RANK 11
     trials/provider.cc trials/return_paths.cc trials/segments.cc trials/transactions.cc trials/trials.cc
     trials/tunnels.cc trials/uplinks.cc
   DEPENDS base ovsdb pki model catalog rows network resources health transport config planner engine checks survey
-  TESTS daemons_test.cc doctor_for_test.cc doctor_test.cc measurements_test.cc nft_ruleset_test.cc
+  TESTS bgp_test.cc daemons_test.cc doctor_for_test.cc doctor_test.cc measurements_test.cc nft_ruleset_test.cc
     other_software_test.cc scale_test.cc status_test.cc
     trials/tunnels_test.cc)

@@ -118,7 +118,8 @@ TEST(Status, a_member_that_the_leader_does_not_hear_is_told_though_its_row_is_we
   EXPECT_EQ(status.databases[0].members[0].lag, 20) << "what it has confirmed, whatever it says of itself";
   EXPECT_TRUE(std::ranges::any_of(status.findings, [](const Finding& trouble) {
     return trouble.evidence ==
-           "the leader on n2 has had no reply from this member for 63 s, so it does not count towards the "
+           "OVN_Northbound: the leader on n2 has had no reply from this member for 63 s, so it does not "
+           "count towards the "
            "quorum";
   }));
 }
@@ -225,16 +226,19 @@ TEST(Pending, is_the_last_word_of_doctor) {
   engine::Bench bench;
   bench.transport.otherwise = Absent{};
   EXPECT_EQ(examine(engine::centrals(1), bench.seams, bench.limits).checks.back().check, "plan");
+  const auto is_healthy = [](Status status) {
+    add_own_findings(status);
+    return status.healthy();
+  };
   Status status;
-  EXPECT_TRUE(status.healthy());
+  EXPECT_TRUE(is_healthy(status));
   status.pending.changes = {"a"};
-  EXPECT_FALSE(status.healthy());
+  EXPECT_FALSE(is_healthy(status));
   status.pending.changes.clear();
-  EXPECT_TRUE(status.healthy());
   status.chassis = {{.name = "n1", .node = "n1", .hostname = {}, .encaps = {}, .ports = 0}};
-  EXPECT_TRUE(status.healthy());
+  EXPECT_TRUE(is_healthy(status));
   status.chassis[0].node = "";  // a stranger's, to which every other keeps a tunnel
-  EXPECT_FALSE(status.healthy());
+  EXPECT_FALSE(is_healthy(status));
 }
 
 }  // namespace

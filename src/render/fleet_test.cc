@@ -72,12 +72,14 @@ TEST(FleetStatus, shows_problems_first_and_merges_those_of_several_nodes) {
   status.nodes[7].maintenance = true;
   status.nodes[8].ovn_version = "26.03.0";
   status.databases[1].members[1].role = "candidate";
+  status.databases[1].members[1].works = false;
   status.certificates.back().days_left = 9;
   for (std::size_t i = 500; i <= 600; ++i)
     status.findings.push_back({{"chassis", node(i)},
                                node(i),
                                "ovn-controller is not connected to OVN_Southbound",
                                "run `journalctl -u ovn-controller` on that node to see why"});
+  add_own_findings(status);
   expect_golden("cli/status/fleet-troubled.txt", status_text(status, kScreen));
 }
 
@@ -90,22 +92,26 @@ TEST(FleetStatus, names_every_cause_of_an_unhealthy_verdict) {
       {"n20: service chassis is unknown", [](auto& s) { s.nodes[19].services[0].state = "unknown"; }},
       {"OVN_Northbound: no leader", [](auto& s) { s.databases[0].leader = ""; }},
       {"OVN_Northbound: split", [](auto& s) { s.databases[0].problem = "split"; }},
-      {"n2: member of OVN_Northbound", [](auto& s) { s.databases[0].members[1].status = "joining"; }},
-      {"n20: the chassis matches no", [](auto& s) { s.chassis.back().node = ""; }},
+      {"n2: its member of OVN_Northbound", [](auto& s) { s.databases[0].members[1].works = false; }},
+      {"chassis n20: it matches no", [](auto& s) { s.chassis.back().node = ""; }},
       {"n20: certificate ovn-controller has expired", [](auto& s) { s.certificates.back().days_left = -1; }},
       {"n20: certificate ovn-controller: bad", [](auto& s) { s.certificates.back().problem = "bad"; }},
-      {"workload/vm1: down", [](auto& s) { s.troubles = {{{"workload", "vm1"}, "n4", "down", "start it"}}; }},
-      {"`kiln plan` has 1 change", [](auto& s) { s.pending.changes = {"update chassis/n4"}; }},
+      {"workload/vm1 on n4: down",
+       [](auto& s) { s.findings = {{{"workload", "vm1"}, "n4", "down", "start it"}}; }},
+      {"1 change", [](auto& s) { s.pending.changes = {"update chassis/n4"}; }},
       {"unknown: why", [](auto& s) { s.pending.unknown = {"why"}; }},
       {"waiting: why", [](auto& s) { s.pending.waiting = {"why"}; }},
-      {"an error", [](auto& s) { s.pending.errors = {"an error"}; }},
+      {"error: an error", [](auto& s) { s.pending.errors = {"an error"}; }},
       {"n4: cannot be inspected", [](auto& s) { s.pending.unseen = {"n4"}; }}};
   for (const auto& [shown, change] : causes) {
     survey::Status status = fleet(20);
     change(status);
+    add_own_findings(status);
     const std::string text = status_text(status, kScreen);
     EXPECT_TRUE(text.starts_with("problem: " + shown)) << text;
-    EXPECT_TRUE(text.ends_with("edge: unhealthy; see the problems above\n")) << text;
+    EXPECT_TRUE(
+        text.ends_with("edge: unhealthy; see the problems above; sent no packets (`kiln doctor` does)\n"))
+        << text;
   }
 }
 
@@ -114,13 +120,24 @@ TEST(FleetStatus, fits_one_screen_when_every_node_has_a_different_problem) {
   for (std::size_t i = 3; i < 503; ++i)
     make_unreachable(status.nodes[i], "\x1b[2J\n" + std::to_string(i) + std::string(400, 'x'));
   for (std::size_t i = 600; i < 900; ++i)
-    status.findings.push_back({{"chassis", node(i)}, node(i), "fault " + std::to_string(i), "repair it"});
+    status.findings.push_back({{"chassis", node(i)},
+                               node(i),
+                               "fault " + std::to_string(i),
+                               "repair it",
+                               Passing::soon,
+                               {},
+                               Health::fail,
+                               node(i),
+                               "works"});
+  add_own_findings(status);
   const std::string text = status_text(status, kScreen);
   expect_one_screen(text);
   EXPECT_TRUE(text.contains("n600: fault 600")) << "one topic does not displace the others\n" << text;
-  EXPECT_TRUE(text.contains("and 794 more: hosts (497), health (297)\n")) << text;
+  EXPECT_TRUE(text.contains("and 794 more: hosts (497), works (297)\n")) << text;
 
   for (survey::NodeStatus& one : status.nodes) make_unreachable(one, "no route to host");
+  status.findings.clear();
+  add_own_findings(status);
   EXPECT_EQ(status_text(status, kScreen),
             "problem: n1..n1000: cannot be inspected: no route to host\n\n"
             "Nodes           1000: 1000 unreachable\n\n`kiln status -v` lists everything.\n"

@@ -172,20 +172,25 @@ TEST(HtmlPage, marks_each_change_with_its_origin) {
 TEST(HtmlPage, status_starts_with_every_problem_and_pending_change) {
   survey::Status status = samples::troubled_status();
   status.nodes[2].problem = "timed out";
-  status.databases[0].members[1].role = "candidate";
+  status.databases[0].members[1].works = false;
   status.databases[1].problem = "no quorum";
+  status.findings.clear();
+  add_own_findings(status);
   status.pending.verbs = {{{"logical-switch", "new"}, Verb::create},
                           {{"logical-switch", "old"}, Verb::remove}};
   const std::string html = status_html(status, Desired(), "now");
-  EXPECT_THAT(page_headings(html), testing::ElementsAre("Problems", "Pending changes", "Picture", "Nodes",
-                                                        "Databases", "Chassis", "Certificates"));
-  EXPECT_THAT(texts_between(problems_section(html), "</span> ", "</li>"),
-              testing::ElementsAre(
-                  "n2: the central service is degraded (ovn-northd failed)", "n3 is unreachable: timed out",
-                  "OVN_Northbound on n2 is unhealthy: candidate, cluster member", "OVN_Southbound: no quorum",
-                  "chassis 0b1d4c9e-2d0e-4f3a-8a55-7a7fba1f7a10 is not a node of the configuration",
-                  "ovn-northbound certificate on n2: expired"));
-  EXPECT_THAT(texts_between(html, "</span> logical-switch/", "</li>"), testing::ElementsAre("old", "new"));
+  EXPECT_THAT(page_headings(html),
+              testing::ElementsAre("Problems", testing::StartsWith("Differences"), "Picture", "Nodes",
+                                   testing::StartsWith("OVN_Northbound"),
+                                   testing::StartsWith("OVN_Southbound"), "Chassis", "Certificates"));
+  EXPECT_THAT(
+      texts_between(problems_section(html), "</span> ", "</li>"),
+      testing::ElementsAre(
+          "n2: service central is degraded (ovn-northd failed)", "n3 cannot be inspected: timed out",
+          "n2: its member of OVN_Northbound does not serve: cluster member", "OVN_Southbound: no quorum",
+          "chassis 0b1d4c9e-2d0e-4f3a-8a55-7a7fba1f7a10: it matches no configured node",
+          "n2: certificate ovn-northbound has expired"));
+  EXPECT_THAT(texts_between(html, "> logical-switch/", "</li>"), testing::ElementsAre("old", "new"));
 }
 
 TEST(HtmlPage, healthy_status_starts_with_the_picture) {
@@ -203,6 +208,7 @@ TEST(HtmlPage, backticks_in_messages_become_code_elements_with_escaped_content) 
   survey::Status status = samples::troubled_status();
   status.nodes[0].problem = status.databases[0].problem = status.certificates[0].problem =
       status.older_commit = message;
+  add_own_findings(status);
   for (const std::string& html : {page_of_plan(plan), status_html(status, Desired(), "now")}) {
     EXPECT_THAT(html, HasSubstr("run <code>kiln &#60;x&#62;</code> and <code>y</code>"));
     EXPECT_THAT(html, Not(testing::AnyOf(HasSubstr("`"), HasSubstr("&#96;"), HasSubstr("<x>"))));

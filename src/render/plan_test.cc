@@ -165,10 +165,10 @@ TEST(PlanText, counts_what_others_have_and_names_what_is_on_kilns_own) {
                                    {"logical switch", "more\x1b[2J", false}};
   EXPECT_EQ(
       draw_text(beside_section(beside, false), utf8(80)),
-      "unmanaged: 2 ACLs, 2 logical switches (-v lists them)\n  on a managed object: ACL of ls1: drop\n\n");
+      "unmanaged: 2 ACLs, 2 logical switches (-v lists them)\n  on a managed object: ACL of ls1: drop\n");
   EXPECT_EQ(draw_text(beside_section(beside, true), utf8(80)),
             "unmanaged: 2 ACLs, 2 logical switches\n  on a managed object: ACL of ls1: drop\n"
-            "  ACL of theirs: drop\n  logical switch theirs\n  logical switch more\\x1b[2J\n\n");
+            "  ACL of theirs: drop\n  logical switch theirs\n  logical switch more\\x1b[2J\n");
   EXPECT_EQ(draw_text(beside_section({}, true), utf8(80)), "");
   const std::vector<Beside> many(10, {"ACL", "of ls1", true});
   EXPECT_NE(draw_text(beside_section(many, false), utf8(80)).find("and 2 more on managed objects\n"),

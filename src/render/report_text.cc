@@ -234,10 +234,7 @@ std::string report_text(const Report& report, const Style& style, bool verbose,
   }
   std::vector<std::string> sections{steps, counts_text(report, style),
                                     remaining_text(report, style, verbose)};
-  if (!report.troubles.empty() && report.troubles != told) {
-    sections.push_back(draw_text(troubles_section(report.troubles), style));
-    sections.back().pop_back();  // its empty line
-  }
+  if (report.troubles != told) sections.push_back(draw_text(troubles_section(report.troubles), style));
   sections.push_back(draw_text(readiness_section(report.readiness), style));
   if (!report.checks.empty()) sections.push_back("Checks:\n" + list_of_checks(report.checks, style));
   if (report.rollback) sections.push_back(rollback_text(*report.rollback, style));

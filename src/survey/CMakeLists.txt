@@ -8,5 +8,5 @@ kiln_layer(survey RANK 10
     drops/summary.cc
   DEPENDS base ovsdb pki model catalog rows network resources health transport config serve planner engine checks
   LINK Boost::headers nlohmann_json::nlohmann_json
-  TESTS logs_test.cc python_ini_test.cc status_bgp_test.cc
+  TESTS logs_test.cc python_ini_test.cc
     drops/acl_log_test.cc drops/summary_test.cc)

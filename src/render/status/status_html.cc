@@ -1,6 +1,7 @@
 #include <string>
 #include <vector>
 
+#include "base/text.h"
 #include "render/document/draw.h"
 #include "render/html.h"
 #include "render/picture.h"
@@ -31,16 +32,17 @@ constexpr const char* kSearchScriptDigest = "9QgSCE0HL87SQlkUIsqSiCxCCdySi6tawGV
 /// The table of `kiln ports`. Without scripts, the search field stays hidden and the table shows every port.
 Section ports_section(const std::vector<survey::ListedPort>& ports) {
   if (ports.empty()) return {};
-  Table table(port_headings());
+  std::string rows = "<tr><th>" + join(port_headings(), "</th><th>") + "</th></tr>\n";
   for (const survey::ListedPort& port : ports) {
-    const std::vector<std::string> cells = port_cells(port);
-    table.row({cells.begin(), cells.end()});
+    rows += "<tr>";
+    for (const std::string& cell : port_cells(port)) rows += "<td>" + markup_text(cell) + "</td>";
+    rows += "</tr>\n";
   }
   return {.title = "Ports",
           .blocks = {Figure{R"(<p id="search" hidden><label>Search <input type="search" size="30" )"
                             R"(placeholder="name, address, group or state"></label> <output></output></p>)"
-                            "\n<div id=\"ports\">\n"},
-                     table, Figure{"</div>\n"}}};
+                            "\n<div id=\"ports\">\n" +
+                            scrolled(element("table", rows)) + "</div>\n"}}};
 }
 
 }  // namespace

@@ -4,7 +4,7 @@
 #include <set>
 #include <string>
 
-#include "doctor/bgp.h"
+#include "doctor/checks.h"
 #include "model/fact.h"
 #include "model/finding.h"
 #include "model/look.h"
@@ -12,7 +12,7 @@
 #include "survey/status.h"
 #include "survey/status_parts.h"
 
-namespace kiln::survey::status_bgp_test {
+namespace kiln::doctor::bgp_test {
 namespace {
 
 using Prefixes = std::set<std::string>;
@@ -30,7 +30,7 @@ std::optional<Prefixes> advertised(const std::string& daemon, const std::optiona
       {"n1", VrfLook{10}},
       Seen{TextSeen{"route 6 203.0.113.1 proto 84 metric 1000\nroute 6 203.0.113.2 proto 84 metric 1000\n"}});
   if (answer) facts.set({"n1", BgpLook{daemon}}, Seen{TextSeen{*answer}});
-  const auto routes = bgp_of(desired, facts).at(0).vrf;
+  const auto routes = survey::bgp_of(desired, facts).at(0).vrf;
   return routes ? std::optional(routes->advertised) : std::nullopt;
 }
 
@@ -62,8 +62,13 @@ std::string warnings(const std::string& routes, const std::string& state = "Esta
   facts.set({.host = "n1", .look = BgpLook{"bird"}},
             Seen{TextSeen{"says kiln_eth2 BGP --- up 10:00:00\nsays   BGP state: " + state + '\n'}});
   std::string text;
-  for (const Finding& warning : bgp_warnings(desired, facts))
-    text += warning.evidence.substr(0, warning.evidence.find(", so")) + '\n';
+  const resources::Placement placement;
+  const resources::Context context(desired, placement, facts);
+  Examination found;
+  judge_bgp({context, {}, true, {}}, found);
+  for (const Finding& warning : found.findings)
+    if (warning.severity == Health::warn)
+      text += warning.evidence.substr(0, warning.evidence.find(", so")) + '\n';
   return text;
 }
 
@@ -77,4 +82,4 @@ TEST(BgpWarnings, each_advertised_family_needs_a_learned_route) {
 }
 
 }  // namespace
-}  // namespace kiln::survey::status_bgp_test
+}  // namespace kiln::doctor::bgp_test
