@@ -4,6 +4,7 @@
 
 #include "base/source_path_for_test.h"
 #include "cli/import_text.h"
+#include "cli/init_answers.h"
 #include "cli/world_for_test.h"
 #include "render/golden_for_test.h"
 #include "resources/nb/rows.h"
@@ -24,7 +25,7 @@ std::string microovn(const std::string& tree, const std::string& cluster, std::s
   const SystemFileIo files;
   const auto imported = survey::import_microovn(source_directory() + "/tests/golden/import/microovn/" + tree,
                                                 cluster, files, ca);
-  return imported ? import_text(*imported, {}) : "error: " + imported.error().text();
+  return imported ? import_text(*imported, ssh_of({})) : "error: " + imported.error().text();
 }
 
 TEST(ImportMicroovn, status_says_names_addresses_and_services) {
@@ -144,7 +145,8 @@ class ByHand : public ::testing::Test {
   }
   std::string text(const std::string& cluster) const {
     return import_text(
-        survey::imported_from({hosts, facts, {{"192.0.2.11", "n1"}, {"192.0.2.12", "5d1c"}}}, cluster), {});
+        survey::imported_from({hosts, facts, {{"192.0.2.11", "n1"}, {"192.0.2.12", "5d1c"}}}, cluster),
+        ssh_of({}));
   }
 };
 
@@ -177,6 +179,23 @@ TEST_F(ByHand, chassis_of_centrals_elsewhere_keep_them) {
   facts.set({"192.0.2.11", DatabaseFileLook{Database::northbound}}, Absent{});
   facts.set({"192.0.2.11", DatabaseFileLook{Database::southbound}}, Absent{});
   EXPECT_NE(text("edge").find("central-ips = [\"192.0.2.11\"]\n"), std::string::npos) << text("edge");
+}
+
+TEST(Import, nodes_inherit_ssh_and_keep_their_notes_and_own_hosts) {
+  survey::Imported imported;
+  imported.desired.cluster.name = "edge";
+  NodeSpec& node = imported.desired.nodes["n1.example.net"];
+  node.address = "192.0.2.11";
+  node.ssh.host = "198.51.100.11";
+  imported.notes_on_node("n1.example.net") = {"A note."};
+  InitAnswers answers;
+  answers.user = "admin";
+  const std::string text = import_text(imported, ssh_of(answers));
+  EXPECT_TRUE(text.contains("[ssh]\nuser = \"admin\"\n\n")) << text;
+  EXPECT_TRUE(
+      text.ends_with("# A note.\n[nodes.\"n1.example.net\"]\naddress = \"192.0.2.11\"\n"
+                     "ssh = { host = \"198.51.100.11\" }\n\n"))
+      << text;
 }
 
 TEST(Import, a_host_that_does_not_answer_leaves_no_file) {

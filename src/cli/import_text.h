@@ -4,14 +4,14 @@
 
 #include "base/diag.h"
 #include "base/seams.h"
-#include "cli/init_answers.h"
+#include "model/spec.h"
 #include "survey/import.h"
 
 namespace kiln::cli {
 
 /// The file that says what was imported: only keys that do not hold their default, and a comment wherever
 /// something was guessed, or stays outside of it. `ssh`: how the hosts are reached.
-std::string import_text(const survey::Imported& imported, const InitAnswers& ssh);
+std::string import_text(const survey::Imported& imported, const SshSpec& ssh);
 
 /// Takes the unmanaged rows that have errors out of the import. `diags` are the findings in `text`, which
 /// import_text() made. Returns false if there was no such row.

@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "model/spec.h"
+
 /// What `kiln init` has to know, from options or from questions, and the file that it makes of that.
 
 namespace kiln::cli {
@@ -55,6 +57,9 @@ inline constexpr const char* kGiveReference =
 std::string take_provider_password(InitAnswers& answers, const std::string& text);
 /// "self-signed" or "provided"
 std::string take_ca(InitAnswers& answers, const std::string& text);
+
+/// [ssh] as the answers have it. It always names its user.
+SshSpec ssh_of(const InitAnswers& answers);
 
 /// The file, with a comment on everything that is in it and hints of what may be.
 std::string init_text(const InitAnswers& answers);

@@ -9,10 +9,10 @@
 
 #include "base/text.h"
 #include "cli/interrupt.h"
-#include "cli/toml_text.h"
 #include "cli/write_checked.h"
 #include "config/decoding/format.h"
 #include "config/paths.h"
+#include "config/writing/toml_values.h"
 
 namespace kiln::cli {
 namespace {
@@ -110,7 +110,7 @@ class Questions {
   /// What the file would say against this node alone. What others lack may still come.
   std::vector<std::string> wrong_with(const std::string& node) const {
     const std::string text = init_text(answers_);
-    const std::string table = "nodes." + as_key(node);
+    const std::string table = "nodes." + config::toml_key(node);
     std::vector<std::string> wrong;
     const config::Loaded loaded = load_unwritten(file_, text, world_);
     for (const Diag& diag : loaded.diags.all()) {

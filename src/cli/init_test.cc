@@ -181,6 +181,16 @@ TEST(Init, writes_nothing_that_is_not_valid) {
   EXPECT_TRUE(controller.files.files.empty());
 }
 
+TEST(Init, refuses_a_node_or_bridge_that_is_given_twice) {
+  Ran ran = run_with({"init", "--name=e", "--node=n1=192.0.2.1", "--node=n1=192.0.2.2"}, {});
+  EXPECT_EQ(ran.code, ExitCode::invalid);
+  EXPECT_EQ(ran.err, "kiln: error: node `n1` is given twice\nnothing was written\n");
+  ran =
+      run_with({"init", "--name=e", "--node=n1=192.0.2.1", "--bridge=n1:br=eth1", "--bridge=n1:br=eth2"}, {});
+  EXPECT_EQ(ran.code, ExitCode::invalid);
+  EXPECT_EQ(ran.err, "kiln: error: bridge `br` of node `n1` is given twice\nnothing was written\n");
+}
+
 TEST(Init, without_a_terminal_says_which_option_is_missing) {
   const Ran ran = run_with({"init", "--name", "edge"}, {});
   EXPECT_EQ(ran.code, ExitCode::usage);

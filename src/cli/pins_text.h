@@ -1,12 +1,9 @@
 #pragma once
 
-#include <string>
-
-#include "model/pins.h"
+#include "config/pins_file.h"
 
 namespace kiln::cli {
 
-/// The text of a pins file: sorted, with one line for each pin, and laid out as `kiln fmt` would.
-std::string pins_text(const Pins& pins);
+using config::pins_text;
 
 }  // namespace kiln::cli

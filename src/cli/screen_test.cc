@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "base/toml_string.h"
 #include "cli/arguments.h"
 #include "cli/exit_code.h"
-#include "cli/toml_text.h"
 #include "cli/world.h"
 #include "cli/world_for_test.h"
 
@@ -29,7 +29,7 @@ TEST(Screen, escapes_an_override_in_results_and_messages) {
 }
 
 TEST(TomlText, escapes_an_override) {
-  EXPECT_EQ(cli::quoted(std::string("ü\u202eb\u202c")), R"("ü\u202eb\u202c")");
+  EXPECT_EQ(toml_string(std::string("ü\u202eb\u202c")), R"("ü\u202eb\u202c")");
 }
 
 TEST(Sarif, locates_an_unreadable_configuration_at_its_path) {

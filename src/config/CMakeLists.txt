@@ -25,16 +25,18 @@ kiln_layer(config RANK 5
     syntax/chunks.cc syntax/invisible.cc syntax/layout.cc syntax/meant.cc syntax/quotes.cc syntax/read.cc
     syntax/readable.cc syntax/scan.cc syntax/statement.cc syntax/string_places.cc syntax/syntax_error.cc
     syntax/value.cc syntax/written.cc
+    writing/toml_values.cc writing/writer.cc
   DEPENDS base ovsdb pki model match catalog rows network
   LINK tomlplusplus::tomlplusplus PkgConfig::libgit2 nlohmann_json::nlohmann_json
   TEST_LINK GTest::gmock
-  TESTS
-    advice_test.cc defaults_test.cc large_config_test.cc limits_test.cc load_test.cc merge_test.cc pins_file_test.cc user_text_test.cc
+  TESTS advice_test.cc defaults_test.cc large_config_test.cc limits_test.cc load_test.cc merge_test.cc
+    partial_load_test.cc pins_file_test.cc user_text_test.cc without_networks_test.cc
     checks/check_encap_test.cc checks/logical_network_test.cc checks/suspicious_values_test.cc
     decoding/format_test.cc decoding/other_words_test.cc decoding/reference_test.cc decoding/schema_test.cc
     git/git_checkout_test.cc git/git_files_test.cc git/git_revision_test.cc git/git_squash_test.cc
     modules/modules_test.cc
-    sugar/dns_names_test.cc sugar/expand_uplink_test.cc sugar/generated_rows_test.cc
-    sugar/range_test.cc sugar/shorthands_test.cc sugar/workload_defaults_test.cc
-    syntax/invisible_test.cc syntax/layout_test.cc syntax/meant_test.cc syntax/read_test.cc
-    syntax/readable_test.cc syntax/chunks_test.cc partial_load_test.cc without_networks_test.cc)
+    sugar/dns_names_test.cc sugar/expand_uplink_test.cc sugar/generated_rows_test.cc sugar/range_test.cc
+    sugar/shorthands_test.cc sugar/workload_defaults_test.cc
+    syntax/chunks_test.cc syntax/invisible_test.cc syntax/layout_test.cc syntax/meant_test.cc
+    syntax/read_test.cc syntax/readable_test.cc
+    writing/writer_test.cc)

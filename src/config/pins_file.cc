@@ -8,11 +8,13 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/diag.h"
 #include "base/ip.h"
 #include "base/seams.h"
 #include "base/text.h"
+#include "base/toml_string.h"
 #include "catalog/catalog.h"
 #include "config/decoding/format.h"
 #include "config/include.h"
@@ -20,11 +22,15 @@
 #include "config/syntax/readable.h"
 #include "config/syntax/scan.h"
 #include "config/syntax/value.h"
+#include "config/writing/toml_values.h"
 #include "model/field.h"
 #include "model/pins.h"
 
 namespace kiln::config {
 namespace {
+
+constexpr const char* kPinsVersionKey = "format-version";
+constexpr int kPinsVersion = 1;
 
 /// A glob(7) pattern that matches only this path.
 std::string literal_pattern(const std::string& path) {
@@ -129,6 +135,16 @@ class PinsReader {
   Pins pins_;
 };
 
+std::string pin_text(const Pin& pin) {
+  std::vector<std::string> entries;
+  if (!pin.mac.empty()) entries.push_back(toml_entry("mac", toml_string(pin.mac)));
+  std::vector<std::string> ips;
+  ips.reserve(pin.ips.size());
+  for (const Ip& ip : pin.ips) ips.push_back(ip.text());
+  if (!ips.empty()) entries.push_back(toml_entry("ips", toml_strings(ips)));
+  return toml_inline_table(entries);
+}
+
 }  // namespace
 
 std::string pins_path(const std::string& configuration) {
@@ -152,6 +168,19 @@ std::shared_ptr<const Pins> read_pins(Document& document, const FileIo& files, D
   if (!readable.root || !readable.whole) return nullptr;
   const Span start{.file = path, .line = 1, .column = 1, .end_line = 1, .end_column = 1};
   return std::make_shared<const Pins>(PinsReader(diags).read(*readable.root, start));
+}
+
+std::string pins_text(const Pins& pins) {
+  std::string text = fmt::format(
+      "# The addresses that kiln chose. Update this file with `kiln ports --pin`, and commit it.\n{} = {}\n",
+      kPinsVersionKey, kPinsVersion);
+  for (const PinTable& table : kPinTables) {
+    const auto own = pins.by_kind.find(table.kind().name);
+    if (own == pins.by_kind.end()) continue;
+    text += fmt::format("\n[{}]\n", table.name);
+    for (const auto& [key, pin] : own->second) text += toml_entry(key, pin_text(pin)) + '\n';
+  }
+  return text;
 }
 
 }  // namespace kiln::config

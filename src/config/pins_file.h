@@ -15,9 +15,6 @@
 
 namespace kiln::config {
 
-inline constexpr const char* kPinsVersionKey = "format-version";
-inline constexpr int kPinsVersion = 1;
-
 /// A table of the file.
 struct PinTable {
   const char* name;
@@ -34,5 +31,8 @@ std::string pins_path(const std::string& configuration);
 /// Reads the pins of the document's main file, and adds their file to it. Returns null if there is no such
 /// file. A pin with an error is left out.
 std::shared_ptr<const Pins> read_pins(Document& document, const FileIo& files, Diags& diags);
+
+/// The text of a pins file: sorted, with one line for each pin, and laid out as `kiln fmt` would.
+std::string pins_text(const Pins& pins);
 
 }  // namespace kiln::config

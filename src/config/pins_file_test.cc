@@ -97,6 +97,18 @@ TEST(Pins, are_made_only_of_what_kiln_chose) {
   EXPECT_EQ(pins.by_kind.at("logical-router-port").size(), 1U);
 }
 
+TEST(Pins, are_written_in_their_stored_format) {
+  const std::string tables =
+      "\n[ports]\n\"web/a\" = { mac = \"02:00:00:00:00:0a\", ips = [\"10.0.1.77\"] }\n"
+      "\n[dhcp-servers]\nweb = { mac = \"02:00:00:00:00:0b\" }\n";
+  const Desired desired = valid(load_pinned(web("ports.a = {}"), tables));
+  ASSERT_TRUE(desired.pins);
+  EXPECT_EQ(pins_text(*desired.pins),
+            "# The addresses that kiln chose. Update this file with `kiln ports --pin`, and commit it.\n"
+            "format-version = 1\n" +
+                tables);
+}
+
 TEST(Pins, that_are_stale_are_warnings) {
   EXPECT_THAT(findings(load_pinned(web(""), kPinOfA)), ElementsAre("stale-pin site.pins:3"));
   const Loaded renumbered = load_pinned("[switches.web]\nsubnet = '10.0.2.0/24'\nports.a = {}\n", kPinOfA);

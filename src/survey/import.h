@@ -5,13 +5,14 @@
 #include <string>
 #include <vector>
 
+#include "config/writing/toml_values.h"
 #include "engine/engine.h"
 
 /// What hosts run, as a file would say it: `kiln import`.
 
 namespace kiln::survey {
 
-/// Comments by table: "cluster", "central", "ca", "nodes.n1", "switches.ls1"; "" for the end of the file.
+/// Comments by table: "cluster", "central", "ca", "nodes.n1"; "" for the end of the file.
 using ImportNotes = std::map<std::string, std::vector<std::string>>;
 
 struct Imported {
@@ -19,6 +20,10 @@ struct Imported {
   ImportNotes notes;
   std::set<ResourceId> adopted = {};  ///< the rows in `desired` that have no ownership mark yet
   std::string ca_certificate = {};    ///< of a CA that the hosts trust and that kiln should keep, or ""
+
+  std::vector<std::string>& notes_on_node(const std::string& name) {
+    return notes["nodes." + config::toml_key(name)];
+  }
 };
 
 /// Looks at the hosts of `hosts`, whose names are their addresses, and says what they run. `names`: those

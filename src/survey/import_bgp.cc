@@ -68,7 +68,7 @@ void import_speaker(const Facts& facts, const HostName& host, NodeSpec& node, Im
       resources::read_bgp_configuration(file->content, node);
     }
   if (!node.bgp.password.text().empty())
-    to.notes["nodes." + node.name].emplace_back("The source of the BGP password is a guess.");
+    to.notes_on_node(node.name).emplace_back("The source of the BGP password is a guess.");
   erase_rows(to.desired, bgp_router(node.name), "./");
 }
 

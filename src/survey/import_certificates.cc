@@ -57,7 +57,7 @@ void import_client(const ImportSource& source, const HostName& host, const std::
     client.nodes.push_back(source.names.at(host));
   }
   if (auto loaded = resources::loaded_by_client(source.facts, host, name); !loaded.empty()) {
-    client.type = loaded["type"];
+    if (loaded["type"] == "incus") client.type = "incus";
     client.restart = split(loaded["units"], ',');
     if (client.is_incus()) std::erase(client.restart, resources::kIncusUnit);
   }

@@ -106,7 +106,7 @@ void add_node(const Member& member, int order, Imported& to) {
   node.order = order;
   node.address = member.ip;
   node.auto_services = false;
-  std::vector<std::string>& notes = to.notes["nodes." + member.name];
+  std::vector<std::string>& notes = to.notes_on_node(member.name);
   for (const std::string& service : member.services)
     if (service == "central" || service == "chassis" || service == "switch")
       node.services.push_back(service);

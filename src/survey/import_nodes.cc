@@ -50,7 +50,7 @@ class Host {
         cluster_(to.desired.cluster.name),
         to_(to),
         node_(to.desired.nodes[source.names.at(host.name)]),
-        notes_(to.notes["nodes." + source.names.at(host.name)]) {
+        notes_(to.notes_on_node(source.names.at(host.name))) {
     node_.name = source.names.at(host.name);
     node_.order = host.order;
     node_.address = host.address;

@@ -46,6 +46,8 @@ std::string read_workload(const ovsdb::Row& interface, const FileSeen* unit, con
     workload.set_ips(settings.ips);
     workload.mtu = settings.mtu;
     workload.dhcp = settings.dhcp;
+    // Without `ip = []`, a workload that has no addresses would get those of its port.
+    if (!workload.dhcp) workload.places.keys.try_emplace("ip");
   }
   const bool is_usable = !workload.port.empty() || (config::is_normal(Format::northbound_name, iface_id) &&
                                                     (!workload.has_namespace() || !workload.mac.empty()));
@@ -72,8 +74,8 @@ void import_workloads_of(const ImportSource& source, const HostName& host, const
     if (why.empty())
       to.desired.workloads[name] = workload;
     else
-      to.notes["nodes." + workload.node].push_back(
-          "TODO: workload " + name + " was not imported, so apply would delete it: " + why + '.');
+      to.notes_on_node(workload.node)
+          .push_back("TODO: workload " + name + " was not imported, so apply would delete it: " + why + '.');
   }
 }
 

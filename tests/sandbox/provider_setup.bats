@@ -70,7 +70,7 @@ load provider
   printf '%s\r\n' '# comment' '[PROVIDER]' 'provider-host = engine.example.net' '[AUTH]' 'auth-plugin=auth.plugins.ovirt:AuthorizationByUserName' \
     '[OVIRT]' 'ovirt-sso-client-secret=hunter2' '[NETWORK]' 'port-security-enabled-default=True' > etc/conf.d/10-setup.conf
   run -0 kiln import --from ovirt-provider --tree etc
-  for line in 'port = 9697' 'host = "engine.example.net"' 'auth = "ovirt-sso"' 'defaults.port-security = true' '# Not imported: DHCP/dhcp-lease-time = 60'; do
+  for line in 'port = 9697' 'host = "engine.example.net"' 'auth = "ovirt-sso"' '[provider.defaults]' 'port-security = true' '# Not imported: DHCP/dhcp-lease-time = 60'; do
     grep -Fx "$line" "$file"
   done
   run -1 grep hunter2 "$file"

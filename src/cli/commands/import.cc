@@ -37,10 +37,7 @@ Desired hosts_of(const Arguments& arguments, std::map<std::string, std::string>&
     NodeSpec& node = hosts.nodes[host.address];
     node.name = node.address = host.address;
     node.order = static_cast<int>(hosts.nodes.size());
-    if (!arguments.init.user.empty()) node.ssh.user = arguments.init.user;
-    node.ssh.become = arguments.init.become;
-    node.ssh.identity_file = arguments.init.identity;
-    node.ssh.known_hosts = arguments.init.known_hosts;
+    node.ssh = ssh_of(arguments.init);
     if (!host.name.empty()) names[host.address] = host.name;
   }
   return hosts;
@@ -150,12 +147,12 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
     text += fmt::format("wrote {}\n", beside(file, name));
   }
   // OVN accepts rows that are errors in a configuration.
-  std::string configuration = import_text(*imported, arguments.init);
+  std::string configuration = import_text(*imported, ssh_of(arguments.init));
   // A row that OVN ignores stays unmanaged, or the first apply would fail its health check.
   const std::string strict = "\n[safety]\nstrict = true\n";
   while (leave_out_invalid_rows(*imported, configuration,
                                 load_unwritten(file, configuration + strict, world).diags))
-    configuration = import_text(*imported, arguments.init);
+    configuration = import_text(*imported, ssh_of(arguments.init));
   if (const ExitCode code = write_checked(file, configuration, "the imported settings", world, screen);
       code != ExitCode::done)
     return code;

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/quote.h"
 #include "cli/commands/commands.h"
@@ -79,6 +80,17 @@ ExitCode init_network(const Arguments& arguments, World& world, Screen& screen) 
   return ExitCode::done;
 }
 
+/// Says which node or bridge is given twice, or returns "".
+std::string find_repeated_name(const InitAnswers& answers) {
+  std::set<std::string> seen;
+  for (const InitNode& node : answers.nodes)
+    if (!seen.insert(node.name).second) return fmt::format("node `{}` is given twice", node.name);
+  for (const InitBridge& bridge : answers.bridges)
+    if (!seen.insert(bridge.node + ':' + bridge.name).second)
+      return fmt::format("bridge `{}` of node `{}` is given twice", bridge.name, bridge.node);
+  return "";
+}
+
 ExitCode run_init(const Arguments& arguments, World& world, Screen& screen) {
   const std::string& file = arguments.file;
   if (!may_replace(file, arguments, world, screen)) return ExitCode::failed;
@@ -87,13 +99,16 @@ ExitCode run_init(const Arguments& arguments, World& world, Screen& screen) {
   const bool asks = answers.cluster.empty() || answers.nodes.empty();
   if (asks)
     if (const ExitCode code = ask(answers, file, world, screen); code != ExitCode::done) return code;
+  const auto refuse = [&](const std::string& why, ExitCode code) {
+    if (asks) screen.result(init_text(answers));
+    screen.error(why, asks ? kAnswersKept : "nothing was written");
+    return code;
+  };
   for (const InitBridge& bridge : answers.bridges)
-    if (std::ranges::find(answers.nodes, bridge.node, &InitNode::name) == answers.nodes.end()) {
-      if (asks) screen.result(init_text(answers));
-      screen.error(fmt::format("--bridge refers to the unknown node `{}`", bridge.node),
-                   asks ? kAnswersKept : "nothing was written");
-      return ExitCode::usage;
-    }
+    if (std::ranges::find(answers.nodes, bridge.node, &InitNode::name) == answers.nodes.end())
+      return refuse(fmt::format("--bridge refers to the unknown node `{}`", bridge.node), ExitCode::usage);
+  if (const std::string why = find_repeated_name(answers); !why.empty())
+    return refuse(why, ExitCode::invalid);
   if (const ExitCode code = write_checked(file, init_text(answers), "the answers", world, screen);
       code != ExitCode::done)
     return code;

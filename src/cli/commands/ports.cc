@@ -10,7 +10,6 @@
 #include "base/text.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
-#include "cli/pins_text.h"
 #include "cli/screen.h"
 #include "cli/session.h"
 #include "config/pins_file.h"
@@ -72,7 +71,7 @@ Result<> write_pins(const Wanted& wanted, const Arguments& arguments, World& wor
   const Pins pins = config::make_pins(wanted.desired);
   std::size_t count = 0;
   for (const auto& [kind, own] : pins.by_kind) count += own.size();
-  const std::string text = pins_text(pins);
+  const std::string text = config::pins_text(pins);
   const auto before = wanted.sources.find(path);
   if (before != wanted.sources.end() && before->second == text) {
     screen.talk(path + " is up to date\n");

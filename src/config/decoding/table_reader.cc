@@ -15,17 +15,10 @@
 #include "config/decoding/secret.h"
 #include "config/paths.h"
 #include "config/sugar/range.h"
+#include "config/writing/toml_values.h"
 
 namespace kiln::config {
 namespace {
-
-/// As a key of a dotted path: quoted where TOML asks for it.
-std::string as_key(const std::string& key) {
-  const bool bare = !key.empty() && std::ranges::all_of(key, [](unsigned char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
-  });
-  return bare ? key : '"' + key + '"';
-}
 
 std::string range_text(const Field& field) {
   const std::string unit = field.unit.empty() ? "" : fmt::format(" ({})", field.unit);
@@ -591,8 +584,8 @@ std::string TableReader::join_path(const std::string& key, const std::string& na
   std::string path;
   path.reserve(path_.size() + key.size() + name.size() + 2);
   if (!path_.empty()) (path += path_) += '.';
-  path += as_key(key);
-  if (!name.empty()) (path += '.') += as_key(name);
+  path += toml_key(key);
+  if (!name.empty()) (path += '.') += toml_key(name);
   return path;
 }
 
