@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "cli/commands/commands.h"
-#include "cli/import_text.h"
 #include "cli/option_values.h"
 #include "cli/remote_options.h"
 #include "cli/sandbox_target.h"
@@ -14,6 +13,7 @@
 #include "engine/observation/pending.h"
 #include "sandbox/sandbox.h"
 #include "survey/import_ovirt.h"
+#include "survey/import_text.h"
 
 namespace kiln::cli {
 namespace {
@@ -147,12 +147,12 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
     text += fmt::format("wrote {}\n", beside(file, name));
   }
   // OVN accepts rows that are errors in a configuration.
-  std::string configuration = import_text(*imported, ssh_of(arguments.init));
+  std::string configuration = survey::import_text(*imported, ssh_of(arguments.init));
   // A row that OVN ignores stays unmanaged, or the first apply would fail its health check.
   const std::string strict = "\n[safety]\nstrict = true\n";
-  while (leave_out_invalid_rows(*imported, configuration,
-                                load_unwritten(file, configuration + strict, world).diags))
-    configuration = import_text(*imported, ssh_of(arguments.init));
+  while (survey::leave_out_invalid_rows(*imported, configuration,
+                                        load_unwritten(file, configuration + strict, world).diags))
+    configuration = survey::import_text(*imported, ssh_of(arguments.init));
   if (const ExitCode code = write_checked(file, configuration, "the imported settings", world, screen);
       code != ExitCode::done)
     return code;
@@ -171,7 +171,7 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
                      ? "The logical networks are not imported. Removing the snap deletes them, the bridges "
                        "and the CA.\n"
                        "Next:\n  follow docs/guides/microovn.md, which copies them first\n"
-                     : import_next_steps(imported->desired, file, world.files)));
+                     : survey::import_next_steps(imported->desired, file, world.files)));
   return ExitCode::done;
 }
 

@@ -1,4 +1,4 @@
-#include "cli/import_text.h"
+#include "survey/import_text.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -20,7 +20,7 @@
 #include "model/spec.h"
 #include "survey/import.h"
 
-namespace kiln::cli {
+namespace kiln::survey {
 namespace {
 
 void add_adoption_comments(const ClusterSpec& cluster, config::Comments& comments) {
@@ -64,7 +64,7 @@ std::string table_path(const RowKind& kind, const std::string& key) {
 
 }  // namespace
 
-std::string import_text(const survey::Imported& imported, const SshSpec& ssh) {
+std::string import_text(const Imported& imported, const SshSpec& ssh) {
   Desired desired = imported.desired;
   config::Comments comments = imported.notes;
   add_adoption_comments(desired.cluster, comments);
@@ -76,7 +76,7 @@ std::string import_text(const survey::Imported& imported, const SshSpec& ssh) {
          config::configuration_text(desired, comments) + config::toml_comment(comments[""]);
 }
 
-bool leave_out_invalid_rows(survey::Imported& imported, const std::string& text, const Diags& diags) {
+bool leave_out_invalid_rows(Imported& imported, const std::string& text, const Diags& diags) {
   std::map<std::string, ResourceId> by_header;
   for (const ResourceId& id : imported.adopted)
     by_header.emplace('[' + table_path(*catalog::find_row_kind(id.kind), id.name) + ']', id);
@@ -93,7 +93,7 @@ bool leave_out_invalid_rows(survey::Imported& imported, const std::string& text,
   const auto is_port = [](const auto& row) { return row.first.kind == catalog::logical_switch_port().name; };
   if (!std::ranges::all_of(invalid, is_port)) std::erase_if(invalid, is_port);
   for (const auto& [id, why] : invalid)
-    if (imported.adopted.contains(id)) survey::leave_unmanaged(imported, id, why);
+    if (imported.adopted.contains(id)) leave_unmanaged(imported, id, why);
   return !invalid.empty();
 }
 
@@ -117,4 +117,4 @@ std::string import_next_steps(const Desired& imported, const std::string& file, 
   return text + "  kiln plan " + file + '\n';
 }
 
-}  // namespace kiln::cli
+}  // namespace kiln::survey
