@@ -26,7 +26,7 @@ std::string form_of(const std::string& text, const char* form) {
 std::string take_node(InitAnswers& answers, const std::string& text) {
   constexpr const char* kForm = "NAME=ADDRESS[,services=A+B][,encap=IP][,zone=Z][,bgp=IF+IF]";
   const std::vector<std::string> parts = split(text, ',');
-  InitNode node;
+  NodeSpec node;
   std::tie(node.name, node.address) = cut(parts.empty() ? "" : parts.front(), '=');
   if (node.name.empty() || node.address.empty()) return form_of(text, kForm);
   for (std::size_t i = 1; i < parts.size(); ++i) {
@@ -35,11 +35,11 @@ std::string take_node(InitAnswers& answers, const std::string& text) {
     if (key == "services") {
       if (value != "auto") node.services = split(value, '+');
     } else if (key == "encap") {
-      node.encap = value;
+      node.encap.ip = value;
     } else if (key == "zone") {
       node.zone = value;
     } else if (key == "bgp") {
-      node.bgp = split(value, '+');
+      node.bgp.interfaces = split(value, '+');
     } else {
       return fmt::format("`{}` is not one of services, encap, zone, bgp", key);
     }
@@ -49,7 +49,7 @@ std::string take_node(InitAnswers& answers, const std::string& text) {
 }
 
 std::string take_host(InitAnswers& answers, const std::string& text) {
-  InitNode host;
+  NodeSpec host;
   std::tie(host.address, host.name) = cut(text, '=');
   const auto address = IpAddress::parse(host.address);
   if (!address || (text.find('=') != std::string::npos && host.name.empty()))
@@ -72,12 +72,12 @@ std::string take_bridge(InitAnswers& answers, const std::string& text) {
 }
 
 std::string take_passphrase(InitAnswers& answers, const std::string& text) {
-  const auto [source, which] = cut(text, ':');
+  const SecretReference reference = SecretReference::parse(text);
   // What else was typed may be the secret itself: it is not shown.
-  if ((source != "env" && source != "file" && source != "command") || which.empty())
+  if (reference.value.empty())
     return "give a reference to the passphrase, not the passphrase itself: env:NAME, file:PATH or "
            "command:COMMAND";
-  answers.passphrase = {source, which};
+  answers.passphrase = reference;
   return "";
 }
 

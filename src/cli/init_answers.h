@@ -1,9 +1,9 @@
 #pragma once
 
 #include <string>
-#include <utility>
 #include <vector>
 
+#include "model/secret_reference.h"
 #include "model/spec.h"
 
 /// What `kiln init` has to know, from options or from questions, and the file that it makes of that.
@@ -17,29 +17,20 @@ struct InitBridge {
   std::string address;  ///< "" = none
 };
 
-struct InitNode {
-  std::string name;
-  std::string address;
-  std::vector<std::string> services;  ///< empty = auto
-  std::string encap;
-  std::string zone;
-  std::vector<std::string> bgp = {};  ///< interfaces
-};
-
 /// What is "" is left out of the file.
 struct InitAnswers {
   std::string cluster;
-  std::vector<InitNode> nodes;
+  std::vector<NodeSpec> nodes;  ///< without `services`, a node gets "auto"
   std::vector<InitBridge> bridges;
   std::string ca;  ///< "self-signed" or "provided"
   std::string ca_dir;
-  std::pair<std::string, std::string> passphrase;  ///< "env", "file" or "command", and which
+  SecretReference passphrase;
   std::string user;
   std::string become;
   std::string identity;
   std::string known_hosts;
-  std::string provider_user = {};                              ///< its admin
-  std::pair<std::string, std::string> provider_password = {};  ///< as `passphrase`
+  std::string provider_user = {};  ///< its admin
+  SecretReference provider_password = {};
 };
 
 // Each takes what was typed, or says what is wrong with it and takes nothing.
@@ -60,6 +51,9 @@ std::string take_ca(InitAnswers& answers, const std::string& text);
 
 /// [ssh] as the answers have it. It always names its user.
 SshSpec ssh_of(const InitAnswers& answers);
+
+/// The answers with their defaults. The keys in Places are written even if they have kiln's default.
+Desired configuration_of(const InitAnswers& answers);
 
 /// The file, with a comment on everything that is in it and hints of what may be.
 std::string init_text(const InitAnswers& answers);

@@ -82,13 +82,13 @@ class Questions {
       std::string name;
       const std::string question = fmt::format("name of node {}", answers_.nodes.size() + 1);
       const auto check = [this](const std::string& text) {
-        const bool known = std::ranges::find(answers_.nodes, text, &InitNode::name) != answers_.nodes.end();
+        const bool known = std::ranges::find(answers_.nodes, text, &NodeSpec::name) != answers_.nodes.end();
         return known ? "`" + text + "` is already a node" : form(Format::node_name)(text);
       };
       if (!(answers_.nodes.empty() ? ask(question, "", name, check) : ask_optional(question, name, check)))
         return false;
       if (name.empty()) return true;
-      answers_.nodes.push_back({.name = name, .address = {}, .services = {}, .encap = {}, .zone = {}});
+      answers_.nodes.emplace_back().name = name;
       if (!ask_node()) return false;
     }
   }
@@ -121,7 +121,7 @@ class Questions {
     return wrong;
   }
 
-  bool ask_about(InitNode& node, std::string& bridge) {
+  bool ask_about(NodeSpec& node, std::string& bridge) {
     const std::string whose = "  " + node.name + ": ";
     std::string services = node.services.empty() ? "auto" : join(node.services, "+");
     const auto check_services = [](const std::string& text) -> std::string {
@@ -139,9 +139,9 @@ class Questions {
         !ask(whose + "services, such as central+chassis+switch", services, services, check_services))
       return false;
     node.services = services == "auto" ? std::vector<std::string>() : split(services, '+');
-    const std::string encap = node.encap.empty() ? node.address : node.encap;
-    if (!ask(whose + "tunnel endpoint address", encap, node.encap, form(Format::ip))) return false;
-    if (node.encap == node.address) node.encap.clear();
+    const std::string encap = node.encap.ip.empty() ? node.address : node.encap.ip;
+    if (!ask(whose + "tunnel endpoint address", encap, node.encap.ip, form(Format::ip))) return false;
+    if (node.encap.ip == node.address) node.encap.ip.clear();
     return ask_optional(whose + "zone", node.zone, form(Format::text)) &&
            ask_optional(whose + "bridge, such as br-phys=eth1,10.0.1.11/24", bridge, check_bridge);
   }
@@ -155,9 +155,9 @@ class Questions {
     std::string interfaces;
     if (!ask_optional("BGP interfaces of every chassis, separated by + (eth2+eth3)", interfaces, check))
       return false;
-    for (InitNode& node : answers_.nodes)
+    for (NodeSpec& node : answers_.nodes)
       if (node.services.empty() || std::ranges::count(node.services, "chassis") > 0)
-        node.bgp = split(interfaces, '+');
+        node.bgp.interfaces = split(interfaces, '+');
     return true;
   }
 
@@ -166,7 +166,7 @@ class Questions {
     const auto yes_or_no = [](const std::string& text) {
       return text == "yes" || text == "no" || text == "y" || text == "n" ? "" : "answer yes or no";
     };
-    if (answers_.provider_user.empty() && answers_.provider_password.first.empty() &&
+    if (answers_.provider_user.empty() && answers_.provider_password.value.empty() &&
         !ask("run the network provider, a REST API for oVirt and OpenStack clients", "no", wanted, yes_or_no))
       return false;
     if (wanted.starts_with('n')) return true;
@@ -174,7 +174,7 @@ class Questions {
         !ask("  its admin user", "admin", answers_.provider_user, form(Format::network_name)))
       return false;
     std::string reference;
-    return !answers_.provider_password.first.empty() ||
+    return !answers_.provider_password.value.empty() ||
            ask("  source of that user's password", "env:KILN_PROVIDER_PASSWORD", reference,
                [this](const std::string& text) { return take_provider_password(answers_, text); });
   }
@@ -195,7 +195,7 @@ class Questions {
       return answers_.ca == "provided" ? readable_path(text, "/ca.pem") : form(Format::path)(text);
     };
     if (answers_.ca_dir.empty() && !ask("CA directory", "pki", answers_.ca_dir, check_folder)) return false;
-    if (!answers_.passphrase.first.empty()) return true;
+    if (!answers_.passphrase.value.empty()) return true;
     std::string reference;
     const std::string question = "source of the CA key passphrase: env:NAME, file:PATH or command:COMMAND";
     if (!(answers_.ca == "provided" ? ask_optional(question, reference, check_passphrase)

@@ -10,12 +10,12 @@
 namespace kiln::cli {
 namespace {
 
-bool may_run(const InitNode& node, const char* service) {
+bool may_run(const NodeSpec& node, const char* service) {
   return node.services.empty() || std::ranges::count(node.services, service) > 0;
 }
 
-SecretReference reference_of(const std::pair<std::string, std::string>& answer, const char* otherwise) {
-  return SecretReference::parse(answer.first.empty() ? otherwise : answer.first + ':' + answer.second);
+SecretReference reference_of(const SecretReference& answer, const char* otherwise) {
+  return answer.value.empty() ? SecretReference::parse(otherwise) : answer;
 }
 
 config::Comments init_comments(const InitAnswers& answers) {
@@ -55,16 +55,11 @@ config::Comments init_comments(const InitAnswers& answers) {
 }
 
 void add_nodes(const InitAnswers& answers, Desired& desired) {
-  for (const InitNode& given : answers.nodes) {
-    NodeSpec& node = desired.nodes[given.name];
+  for (const NodeSpec& given : answers.nodes) {
+    NodeSpec& node = desired.nodes[given.name] = given;
     node.order = static_cast<int>(desired.nodes.size());
-    node.address = given.address;
     node.auto_services = given.services.empty();
-    node.services = given.services;
     node.places.keys.try_emplace("services");
-    node.zone = given.zone;
-    node.encap.ip = given.encap;
-    node.bgp.interfaces = given.bgp;
     node.ssh = desired.ssh;
     for (const InitBridge& bridge : answers.bridges)
       if (bridge.node == given.name)
@@ -73,38 +68,10 @@ void add_nodes(const InitAnswers& answers, Desired& desired) {
   }
 }
 
-/// The keys in Places are written even with their default, so that the reader sees them.
-Desired configuration_of(const InitAnswers& answers) {
-  Desired desired;
-  desired.cluster.name = answers.cluster;
-  desired.ssh = ssh_of(answers);
-  const auto centrals =
-      std::ranges::count_if(answers.nodes, [](const InitNode& node) { return may_run(node, "central"); });
-  desired.central.count = centrals >= 3 ? 3 : 1;
-  desired.central.places.keys.try_emplace("count");
-  desired.central.rbac_where_possible = true;
-  desired.safety.strict = true;
-  desired.safety.on_failed_check = "rollback";
-  if (!answers.ca.empty()) desired.ca.mode = answers.ca;
-  if (!answers.ca_dir.empty()) desired.ca.dir = answers.ca_dir;
-  desired.ca.passphrase =
-      reference_of(answers.passphrase, desired.ca.is_kilns() ? "env:KILN_CA_PASSPHRASE" : "");
-  desired.ca.places.keys = {{"mode", {}}, {"dir", {}}};
-  if (!answers.provider_user.empty() || !answers.provider_password.first.empty()) {
-    desired.provider.nodes = {kCentralNodes};
-    ProviderUser& user =
-        desired.provider.users[answers.provider_user.empty() ? "admin" : answers.provider_user];
-    user.role = "admin";
-    user.password = reference_of(answers.provider_password, "env:KILN_PROVIDER_PASSWORD");
-  }
-  add_nodes(answers, desired);
-  return desired;
-}
-
 /// Its workloads are on the first and the last chassis.
 std::string example_text(const InitAnswers& answers) {
   std::vector<std::string> chassis;
-  for (const InitNode& node : answers.nodes)
+  for (const NodeSpec& node : answers.nodes)
     if (may_run(node, "chassis")) chassis.push_back(node.name);
   std::string text =
       "# Example: a subnet with a security group. To use it, uncomment the lines below.\n"
@@ -133,6 +100,33 @@ SshSpec ssh_of(const InitAnswers& answers) {
   ssh.identity_file = answers.identity;
   ssh.known_hosts = answers.known_hosts;
   return ssh;
+}
+
+Desired configuration_of(const InitAnswers& answers) {
+  Desired desired;
+  desired.cluster.name = answers.cluster;
+  desired.ssh = ssh_of(answers);
+  const auto centrals =
+      std::ranges::count_if(answers.nodes, [](const NodeSpec& node) { return may_run(node, "central"); });
+  desired.central.count = centrals >= 3 ? 3 : 1;
+  desired.central.places.keys.try_emplace("count");
+  desired.central.rbac_where_possible = true;
+  desired.safety.strict = true;
+  desired.safety.on_failed_check = "rollback";
+  if (!answers.ca.empty()) desired.ca.mode = answers.ca;
+  if (!answers.ca_dir.empty()) desired.ca.dir = answers.ca_dir;
+  desired.ca.passphrase =
+      reference_of(answers.passphrase, desired.ca.is_kilns() ? "env:KILN_CA_PASSPHRASE" : "");
+  desired.ca.places.keys = {{"mode", {}}, {"dir", {}}};
+  if (!answers.provider_user.empty() || !answers.provider_password.value.empty()) {
+    desired.provider.nodes = {kCentralNodes};
+    ProviderUser& user =
+        desired.provider.users[answers.provider_user.empty() ? "admin" : answers.provider_user];
+    user.role = "admin";
+    user.password = reference_of(answers.provider_password, "env:KILN_PROVIDER_PASSWORD");
+  }
+  add_nodes(answers, desired);
+  return desired;
 }
 
 std::string init_text(const InitAnswers& answers) {

@@ -33,7 +33,7 @@ std::string beside(const std::string& file, const std::string& name) {
 /// The hosts, named by their addresses: what they are called is found out.
 Desired hosts_of(const Arguments& arguments, std::map<std::string, std::string>& names) {
   Desired hosts;
-  for (const InitNode& host : arguments.init.nodes) {
+  for (const NodeSpec& host : arguments.init.nodes) {
     NodeSpec& node = hosts.nodes[host.address];
     node.name = node.address = host.address;
     node.order = static_cast<int>(hosts.nodes.size());

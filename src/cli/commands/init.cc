@@ -15,13 +15,14 @@ namespace {
 
 void show_next(const InitAnswers& answers, const std::string& file, const FileIo& files, Screen& screen) {
   std::string text = fmt::format("wrote {}\n\nNext:\n", file);
-  if (answers.passphrase.first == "env" || (answers.passphrase.first.empty() && answers.ca != "provided"))
-    text += fmt::format("  export {}=…   # the passphrase of the CA key; keep it safe\n",
-                        answers.passphrase.second.empty() ? "KILN_CA_PASSPHRASE" : answers.passphrase.second);
-  if (const auto& [source, which] = answers.provider_password;
-      source == "env" || (source.empty() && !answers.provider_user.empty()))
-    text += fmt::format("  export {}=…   # the password of the provider's admin\n",
-                        source.empty() ? "KILN_PROVIDER_PASSWORD" : which);
+  const auto remind = [&](const SecretReference& secret, const char* what) {
+    if (secret.source == SecretReference::Source::environment)
+      text += fmt::format("  export {}=…   # {}\n", secret.value, what);
+  };
+  const Desired desired = configuration_of(answers);
+  remind(desired.ca.passphrase, "the passphrase of the CA key; keep it safe");
+  for (const auto& [name, user] : desired.provider.users)
+    remind(user.password, "the password of the provider's admin");
   text += "  kiln schema > kiln.schema.json   # for editors\n";
   if (const std::string& keys = answers.known_hosts;
       !keys.empty() && !files.is_there(config::absolute_path(keys, file)))
@@ -58,8 +59,8 @@ ExitCode ask(InitAnswers& answers, const std::string& file, World& world, Screen
 
 bool has_host_options(const InitAnswers& given) {
   return !given.nodes.empty() || !given.bridges.empty() ||
-         !(given.ca + given.ca_dir + given.passphrase.first + given.user + given.become + given.identity +
-           given.known_hosts + given.provider_user + given.provider_password.first)
+         !(given.ca + given.ca_dir + given.passphrase.value + given.user + given.become + given.identity +
+           given.known_hosts + given.provider_user + given.provider_password.value)
               .empty();
 }
 
@@ -83,7 +84,7 @@ ExitCode init_network(const Arguments& arguments, World& world, Screen& screen) 
 /// Says which node or bridge is given twice, or returns "".
 std::string find_repeated_name(const InitAnswers& answers) {
   std::set<std::string> seen;
-  for (const InitNode& node : answers.nodes)
+  for (const NodeSpec& node : answers.nodes)
     if (!seen.insert(node.name).second) return fmt::format("node `{}` is given twice", node.name);
   for (const InitBridge& bridge : answers.bridges)
     if (!seen.insert(bridge.node + ':' + bridge.name).second)
@@ -105,7 +106,7 @@ ExitCode run_init(const Arguments& arguments, World& world, Screen& screen) {
     return code;
   };
   for (const InitBridge& bridge : answers.bridges)
-    if (std::ranges::find(answers.nodes, bridge.node, &InitNode::name) == answers.nodes.end())
+    if (std::ranges::find(answers.nodes, bridge.node, &NodeSpec::name) == answers.nodes.end())
       return refuse(fmt::format("--bridge refers to the unknown node `{}`", bridge.node), ExitCode::usage);
   if (const std::string why = find_repeated_name(answers); !why.empty())
     return refuse(why, ExitCode::invalid);
