@@ -16,14 +16,15 @@ kiln_layer(render RANK 12
   DEPENDS base ovsdb pki model catalog network health planner engine survey doctor checks
   LINK nlohmann_json::nlohmann_json
   TESTS backup_test.cc diag_formats_test.cc diag_golden_test.cc diag_mutation_test.cc diag_robustness_test.cc
-    diag_test.cc doctor_metrics_test.cc doctor_test.cc drops_test.cc fleet_test.cc golden_for_test.cc
-    history_test.cc host_diag_golden_test.cc instance_groups_test.cc journal_schema_test.cc line_test.cc
-    logs_test.cc name_ranges_test.cc picture_overview_test.cc picture_test.cc plan_graph_test.cc
-    plan_grouped_test.cc plan_markdown_test.cc plan_schema_test.cc plan_test.cc plan_words_test.cc
-    port_list_test.cc progress_test.cc recovery_test.cc report_test.cc samples_history_for_test.cc
-    samples_plan_for_test.cc samples_report_for_test.cc saved_plan_test.cc schema_for_test.cc slug_test.cc
-    status/status_html_test.cc status_test.cc style_test.cc
+    diag_test.cc doctor_metrics_test.cc doctor_test.cc drops_test.cc explain_resource_test.cc fleet_test.cc
+    golden_for_test.cc history_test.cc host_diag_golden_test.cc instance_groups_test.cc
+    journal_schema_test.cc line_test.cc logs_test.cc name_ranges_test.cc picture_overview_test.cc
+    picture_test.cc plan_graph_test.cc plan_grouped_test.cc plan_markdown_test.cc plan_schema_test.cc
+    plan_test.cc plan_words_test.cc port_list_test.cc progress_test.cc recovery_test.cc report_test.cc
+    samples_history_for_test.cc samples_plan_for_test.cc samples_report_for_test.cc saved_plan_test.cc
+    schema_for_test.cc slug_test.cc status_test.cc style_test.cc
     document/draw_test.cc
     plan/plan_document_test.cc
+    status/status_html_test.cc
   TEST_LINK kiln_config)
 kiln_page(render report_css "${CMAKE_CURRENT_SOURCE_DIR}/report.css")

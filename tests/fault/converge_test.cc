@@ -10,10 +10,10 @@
 
 #include "catalog/catalog.h"
 #include "config/leaving.h"
+#include "fault/session_fixture.h"
 #include "model/run_record.h"
 #include "resources/nb/roster.h"
 #include "support/lab.h"
-#include "transport/through.h"
 
 // Callers of converge() that have no terminal, on the fake cluster.
 
@@ -25,119 +25,13 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
-/// A session sleeps by itself, which the cluster does not notice: its time passes when somebody asks for it.
-class Passing : public Clock {
- public:
-  explicit Passing(FakeTime& time) : time_(time) {}
-  TimePoint now() const override { return time_.now(); }
-  Duration monotonic() const override {
-    for (int turn = 0; turn < 5; ++turn) time_.sleep(Duration{2});
-    return time_.monotonic();
-  }
-
- private:
-  FakeTime& time_;
-};
-
-/// The fake's daemons follow no sequence number: it stays where it is.
-const Action kRaise =
-    Transact{Database::northbound,
-             {ovsdb::Mutate{"NB_Global", {}, {{"nb_cfg", "+=", ovsdb::Value(std::int64_t{1})}}}}};
-
-/// The cluster under the fence of the session.
-class Fenced : public transport::Through {
- public:
-  explicit Fenced(FakeCluster& cluster) : Through(cluster), cluster_(cluster) {}
-  Result<transport::Outcome> act(const HostName& host, const Action& action, Duration timeout) override {
-    if (action == kRaise) return transport::Outcome{};
-    return cluster_.act_under(fence_, host, action, timeout);
-  }
-  void carry(const std::optional<Fence>& fence) override { fence_ = fence; }
-
- private:
-  FakeCluster& cluster_;
-  std::optional<Fence> fence_;
-};
-
-/// A machine with a passphrase and nothing else.
-class OnlyPassphrase : public FileIo {
- public:
-  Result<std::string> read(const std::string& path) const override {
-    if (path == "/passphrase") return "open sesame";
-    return fail(ErrorCode::not_found, "no " + path);
-  }
-  Result<> write(const std::string& path, const std::string& /*content*/, unsigned /*mode*/) override {
-    return fail(ErrorCode::denied, "no " + path);
-  }
-};
-
-class Asked : public engine::Stop {
- public:
-  explicit Asked(bool asked) : asked_(asked) {}
-  const std::atomic<bool>& asked() const override { return asked_; }
-
- private:
-  const std::atomic<bool> asked_;
-};
-
-/// Writes down what it is shown, told and asked.
-class Witness : public engine::Observer {
- public:
-  std::vector<std::string> heard;
-  bool agrees = true;
-  std::function<void()> on_question = [] {};
-
-  void show(const engine::Planned& planned) override {
-    heard.emplace_back(planned.plan.steps.empty() ? "nothing to do" : "a plan");
-  }
-  void begins(const Plan& /*plan*/) override { heard.emplace_back("it begins"); }
-  void goes_on(const std::string& why) override { heard.push_back(why); }
-  bool approves(const Plan& /*plan*/) override { return answer("may it?"); }
-  bool accepts_loss(const Plan& /*plan*/) override { return answer("may it be lost?"); }
-
- private:
-  bool answer(const char* question) {
-    heard.emplace_back(question);
-    on_question();
-    return agrees;
-  }
-};
-
-class ConvergeTest : public testing::Test {
+class ConvergeTest : public SessionTest {
  protected:
-  explicit ConvergeTest(int nodes = 1) : lab_(deployment(nodes)) {
-    lab_.desired.ca.passphrase = {SecretReference::Source::file, "/passphrase"};
-    lab_.cluster.oracle().expect_several();
-  }
-  /// A deployment that is as the file says.
-  void deploy() {
-    lab_.apply();
-    lab_.cluster.settle();
-    before_ = lab_.cluster.sent().size();
-  }
-  engine::Converged run(const engine::Policy& policy, engine::Observer& observer) {
-    OnlyPassphrase files;
-    const Passing clock(lab_.cluster.time());
-    NoEvents events;
-    engine::Limits limits;
-    limits.gate_interval = Duration{1};
-    const engine::Machine machine{
-        .files = files,
-        .clock = clock,
-        .random = lab_.cluster.random(),
-        .make_transport = [&](const Desired&,
-                              transport::Signer&) { return std::make_unique<Fenced>(lab_.cluster); },
-        .listen = [&] { return std::make_unique<Asked>(interrupted_); },
-        .journal = fail(ErrorCode::failed, "nobody reads it"),
-        .version = "1"};
-    engine::Session session(lab_.desired, machine, events, limits);
-    return engine::converge(lab_.desired, session, policy, observer);
-  }
-  std::size_t changes() const { return lab_.cluster.sent().size() - before_; }
+  using SessionTest::SessionTest;
 
-  Lab lab_;
-  std::size_t before_ = 0;
-  bool interrupted_ = false;
+  engine::Converged run(const engine::Policy& policy, engine::Observer& observer) {
+    return engine::converge(lab_.desired, *open_session(), policy, observer);
+  }
 };
 
 TEST_F(ConvergeTest, takes_a_policy_and_nobody_who_watches) {
