@@ -2,8 +2,6 @@
 
 #include <arpa/inet.h>
 
-#include <algorithm>
-#include <array>
 #include <charconv>
 
 #include "base/ip.h"
@@ -11,27 +9,11 @@
 #include "base/text.h"
 
 namespace kiln {
-namespace {
-
-using Octets = std::array<unsigned char, 16>;
-
-Octets octets_of(const IpAddress& address) {
-  Octets octets{};
-  inet_pton(address.v6 ? AF_INET6 : AF_INET, address.text.c_str(), octets.data());
-  return octets;
-}
-
-}  // namespace
-
 std::optional<IpAddress> IpAddress::parse(std::string_view text) {
+  const std::optional<Ip> ip = Ip::parse(text);
+  if (!ip) return std::nullopt;
   // IPv4 is accepted only in its normal form.
-  if (const std::string_view start = text.substr(0, text.find('\0')); !start.contains(':'))
-    return Ip::parse(start) ? std::optional(IpAddress{.text = std::string(start), .v6 = false})
-                            : std::nullopt;
-  const std::string copy(text);
-  Octets octets{};
-  if (inet_pton(AF_INET6, copy.c_str(), octets.data()) != 1) return std::nullopt;
-  return from_octets({reinterpret_cast<const char*>(octets.data()), octets.size()});
+  return IpAddress{.text = ip->v6 ? ip->text() : std::string(text.substr(0, text.find('\0'))), .v6 = ip->v6};
 }
 
 std::optional<IpAddress> IpAddress::from_octets(std::string_view octets) {
@@ -49,47 +31,25 @@ std::optional<IpAddress> IpAddress::from_octets(std::string_view octets) {
 }
 
 std::optional<IpInterface> IpInterface::parse(std::string_view text) {
-  const std::size_t slash = text.find('/');
-  if (slash == std::string_view::npos) return std::nullopt;
-  const auto address = IpAddress::parse(text.substr(0, slash));
-  const std::string_view length = text.substr(slash + 1);
-  int prefix_length = -1;
-  const auto [end, error] = std::from_chars(length.data(), length.data() + length.size(), prefix_length);
-  if (!address || error != std::errc{} || end != length.data() + length.size()) return std::nullopt;
-  if (prefix_length < 0 || prefix_length > (address->v6 ? 128 : 32)) return std::nullopt;
-  return IpInterface{.address = *address, .prefix_length = prefix_length};
+  const std::optional<Prefix> prefix = text.contains('/') ? Prefix::parse(text) : std::nullopt;
+  if (!prefix) return std::nullopt;
+  return IpInterface{.address = {prefix->address.text(), prefix->address.v6},
+                     .prefix_length = prefix->length};
 }
 
 IpAddress IpInterface::network() const {
-  Octets octets = octets_of(address);
-  const std::size_t size = address.v6 ? 16 : 4;
-  for (std::size_t bit = static_cast<std::size_t>(prefix_length); bit < size * 8; ++bit)
-    octets[bit / 8] = static_cast<unsigned char>(octets[bit / 8] & ~(0x80 >> (bit % 8)));
-  return *IpAddress::from_octets({reinterpret_cast<const char*>(octets.data()), size});
+  return {Prefix::parse(text()).value_or(Prefix()).network().address.text(), address.v6};
 }
 
 bool IpInterface::contains(const IpAddress& other) const {
-  if (other.v6 != address.v6) return false;
-  const Octets ours = octets_of(address);
-  const Octets theirs = octets_of(other);
-  for (int bit = 0; bit < prefix_length; ++bit) {
-    const auto octet = static_cast<std::size_t>(bit / 8);
-    const int mask = 0x80 >> (bit % 8);
-    if ((ours[octet] & mask) != (theirs[octet] & mask)) return false;
-  }
-  return true;
+  const std::optional<Ip> own = Ip::parse(address.text);
+  const std::optional<Ip> ip = Ip::parse(other.text);
+  return own && ip && Prefix{*own, prefix_length}.contains(*ip);
 }
 
 std::optional<std::string> normal_mac(std::string_view text) {
-  if (text.size() != 17) return std::nullopt;
-  std::string mac(text);
-  for (std::size_t at = 0; at < mac.size(); ++at) {
-    char& letter = mac[at];
-    if (letter >= 'A' && letter <= 'F') letter = static_cast<char>(letter - 'A' + 'a');
-    const bool is_digit = (letter >= '0' && letter <= '9') || (letter >= 'a' && letter <= 'f');
-    if (at % 3 == 2 ? letter != ':' : !is_digit) return std::nullopt;
-  }
-  return mac;
+  const std::optional<Mac> mac = parse_mac(text);
+  return mac ? std::optional(mac_text(*mac)) : std::nullopt;
 }
 
 std::string normal_words(std::string_view text) {

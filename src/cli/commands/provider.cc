@@ -8,13 +8,14 @@
 
 #include "base/quote.h"
 #include "base/text.h"
+#include "base/toml_string.h"
 #include "base/url.h"
 #include "base/visible_text.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/terminal.h"
-#include "cli/toml_text.h"
 #include "config/checks/check_provider.h"
+#include "config/writing/toml_values.h"
 #include "engine/credentials/secret_source.h"
 #include "engine/provider/rows.h"
 #include "resources/provider/provider.h"
@@ -70,7 +71,7 @@ Result<std::string> provider_node_address(const RunInput& desired, const Argumen
 Result<const ProviderUser*> chosen_user(const ProviderSpec& provider, const std::string& name) {
   if (provider.auth != "password") return nullptr;
   if (!name.empty() && !provider.users.contains(name))
-    return fail(ErrorCode::precondition, "there is no [provider.users." + as_key(name) + ']');
+    return fail(ErrorCode::precondition, "there is no [provider.users." + config::toml_key(name) + ']');
   if (provider.users.empty())
     return fail(ErrorCode::precondition, "the configuration has no [provider.users.NAME]");
   const auto chosen = std::ranges::find_if(provider.users, [&](const auto& user) {
@@ -139,9 +140,9 @@ Result<std::string> client_settings(const Desired& desired, const ProviderAccess
   }
   std::string text;
   if (arguments.clouds_yaml) {
-    text = "clouds:\n  " + cli::quoted(desired.cluster.name) + ":\n    auth:\n";
-    for (const auto& [key, value] : auth) text += "      " + key + ": " + cli::quoted(value) + '\n';
-    for (const auto& [key, value] : others) text += "    " + key + ": " + cli::quoted(value) + '\n';
+    text = "clouds:\n  " + toml_string(desired.cluster.name) + ":\n    auth:\n";
+    for (const auto& [key, value] : auth) text += "      " + key + ": " + toml_string(value) + '\n';
+    for (const auto& [key, value] : others) text += "    " + key + ": " + toml_string(value) + '\n';
     return text + (provider.auth == "none" || (arguments.show_password && has_reference)
                        ? ""
                        : "# The password is not included.\n");

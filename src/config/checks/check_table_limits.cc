@@ -6,6 +6,7 @@
 
 #include "base/diag.h"
 #include "base/text.h"
+#include "base/utf8.h"
 #include "catalog/catalog.h"
 #include "config/checks/first_use.h"
 #include "config/checks/logical_network.h"

@@ -4,7 +4,6 @@
 #include <string>
 #include <string_view>
 
-#include "base/utf8.h"
 #include "model/describe.h"
 
 namespace kiln::config {

@@ -18,6 +18,7 @@
 #include "model/state.h"
 #include "network/ports.h"
 #include "network/row.h"
+#include "network/translations.h"
 
 namespace kiln::planner {
 
@@ -84,7 +85,7 @@ std::map<std::string, AddressOwner> address_owners(const Plan& plan, const Desir
   return owners;
 }
 
-OwnerIndex::OwnerIndex(const Desired& desired) : desired_(desired) {
+OwnerIndex::OwnerIndex(const Desired& desired) : model_(std::make_unique<network::Model>(desired)) {
   const auto add_subnet = [&](const Prefix& network, const RowSpec& row) {
     const auto [known, is_new] = subnets_.emplace(network.network(), &row);
     if (!is_new && known->second != nullptr && known->second->kind == row.kind) known->second = nullptr;
@@ -105,8 +106,8 @@ OwnerIndex::OwnerIndex(const Desired& desired) : desired_(desired) {
       add_host(network.address.text(), key, "router address");
     }
   for (const auto& [name, balancer] : desired.rows_of(catalog::load_balancer()))
-    for (const auto& [vip, backends] : network::Row(balancer).map("vips"))
-      for (const std::string_view address : addresses_in(vip)) add_host(address, name, "virtual address");
+    for (const network::Translation& vip : network::vips_of(balancer))
+      add_host(vip.outer.ip.text(), name, "virtual address");
   for (const auto& [key, rule] : desired.rows_of(catalog::nat()))
     add_host(rule.text("external-ip"), rule.parent, "NAT address");
 }
@@ -147,16 +148,11 @@ const OwnerIndex::Subnets::value_type* OwnerIndex::subnet_around(const Prefix& p
 }
 
 const RowSpec* OwnerIndex::port_with(const Prefix& prefix) {
-  const Subnets::value_type* around =
-      prefix.length == prefix.address.width() ? subnet_around(prefix) : nullptr;
-  const RowSpec* on = around == nullptr ? nullptr : around->second;
-  if (on == nullptr || on->kind != &catalog::logical_switch()) return nullptr;
-  const auto [ports, is_new] = ports_.try_emplace(on);
-  if (is_new)
-    for (const RowSpec* port : desired_.rows_in(*on, catalog::logical_switch_port()))
-      for (const Ip& ip : network::ips_of(*port)) ports->second.emplace(ip, port);
-  const auto found = ports->second.find(prefix.address);
-  return found == ports->second.end() ? nullptr : found->second;
+  const Subnets::value_type* around = subnet_around(prefix);
+  if (prefix.length != prefix.address.width() || (around != nullptr && around->second == nullptr))
+    return nullptr;
+  const std::vector<const network::Row*> ports = model_->ports_with(prefix.address);
+  return ports.size() == 1 ? ports.front()->spec() : nullptr;
 }
 
 }  // namespace kiln::planner

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,6 +14,7 @@
 #include "model/row.h"
 #include "model/spec.h"
 #include "model/state.h"
+#include "network/model.h"
 
 namespace kiln::planner {
 
@@ -31,8 +33,7 @@ std::vector<std::string> referenced_addresses(const Change& change);
 /// The value of Plan::address_owners, for a plan that has its access changes.
 std::map<std::string, AddressOwner> address_owners(const Plan& plan, const Desired& desired);
 
-/// Finds the objects of a configuration that an address belongs to. It reads the ports of a switch on first
-/// use.
+/// Finds the objects of a configuration that an address belongs to.
 class OwnerIndex {
  public:
   explicit OwnerIndex(const Desired& desired);
@@ -49,10 +50,9 @@ class OwnerIndex {
   const Subnets::value_type* subnet_around(const Prefix& prefix) const;
   const RowSpec* port_with(const Prefix& prefix);
 
-  const Desired& desired_;
+  std::unique_ptr<network::Model> model_;
   Subnets subnets_;
-  std::map<Ip, AddressOwner> hosts_;                              ///< of routers and load balancers
-  std::map<const RowSpec*, std::map<Ip, const RowSpec*>> ports_;  ///< by switch
+  std::map<Ip, AddressOwner> hosts_;  ///< of routers and load balancers
 };
 
 }  // namespace kiln::planner

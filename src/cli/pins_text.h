@@ -1,9 +1,0 @@
-#pragma once
-
-#include "config/pins_file.h"
-
-namespace kiln::cli {
-
-using config::pins_text;
-
-}  // namespace kiln::cli
