@@ -22,7 +22,7 @@ if(KILN_TESTS)
 endif()
 
 # One library per folder of src/, lowest rank first. docs/architecture.md draws the house.
-set(KILN_LAYERS base ovsdb pki model match catalog rows network resources transport config health serve guests planner engine sandbox checks survey doctor render cli)
+set(KILN_LAYERS base ovsdb pki model match catalog rows planfile network resources transport config health serve guests planner engine sandbox checks survey import drops doctor render cli)
 foreach(layer IN LISTS KILN_LAYERS)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/src/${layer}/CMakeLists.txt")
     add_subdirectory(src/${layer})

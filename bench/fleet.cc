@@ -26,9 +26,9 @@
 
 #include "base/heap.h"
 #include "engine/engine.h"
+#include "model/plan_summary.h"
 #include "model/run_input.h"
-#include "render/plan_summary.h"
-#include "render/plan_text.h"
+#include "render/plan/plan_text.h"
 #include "simulated_fleet.h"
 #include "support/fake_authority.h"
 #include "support/fake_cluster.h"

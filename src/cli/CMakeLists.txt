@@ -11,7 +11,7 @@ kiln_layer(cli RANK 13
     commands/sandbox.cc commands/schema.cc commands/serve.cc commands/show.cc commands/status.cc
     commands/sudoers.cc commands/support.cc commands/test.cc commands/trace.cc commands/trust.cc
     commands/validate.cc commands/verify.cc commands/version.cc commands/vif.cc commands/watch.cc
-  DEPENDS base ovsdb pki model catalog network resources health transport config planner engine survey sandbox checks serve guests render
+  DEPENDS base ovsdb pki model catalog network resources health transport config planner engine survey import sandbox checks serve guests render
   LINK OpenSSL::Crypto CLI11::CLI11 nlohmann_json::nlohmann_json
   TESTS arguments_test.cc cli_test.cc complete_test.cc drops_test.cc exit_code_test.cc explain_test.cc
     fmt_test.cc git_guards_test.cc history_hosts_test.cc import_test.cc init_test.cc interrupt_test.cc

@@ -11,8 +11,8 @@
 #include "engine/history/journal_read.h"
 #include "model/service.h"
 #include "model/slugs.h"
+#include "planfile/saved_plan.h"
 #include "render/line.h"
-#include "render/saved_plan.h"
 
 namespace kiln::cli {
 namespace {
@@ -94,7 +94,7 @@ Candidates steps(const Before&, const World& world) {
     found.push_back({std::string(page.slug), std::string(page.cause)});
   for (const std::string& path : world.files.match("*.plan")) {
     const Result<std::string> text = world.files.read(path);
-    const auto saved = text ? render::read_saved_plan(*text) : fail(text.error(), "");
+    const auto saved = text ? planfile::read_saved_plan(*text) : fail(text.error(), "");
     if (!saved) continue;
     for (const Change& change : saved->plan.changes)
       found.push_back({change.id.text(), path + ": " + std::string(to_string(change.verb))});

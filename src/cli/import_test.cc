@@ -5,11 +5,11 @@
 #include "base/source_path_for_test.h"
 #include "cli/init_answers.h"
 #include "cli/world_for_test.h"
+#include "import/text.h"
 #include "render/golden_for_test.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
-#include "survey/import_text.h"
 
 namespace kiln::cli {
 namespace {
@@ -23,9 +23,9 @@ void expect_file(const std::string& golden, const std::string& text) {
 
 std::string microovn(const std::string& tree, const std::string& cluster, std::string& ca) {
   const SystemFileIo files;
-  const auto imported = survey::import_microovn(source_directory() + "/tests/golden/import/microovn/" + tree,
-                                                cluster, files, ca);
-  return imported ? survey::import_text(*imported, ssh_of({})) : "error: " + imported.error().text();
+  const auto imported = importer::import_microovn(
+      source_directory() + "/tests/golden/import/microovn/" + tree, cluster, files, ca);
+  return imported ? importer::import_text(*imported, ssh_of({})) : "error: " + imported.error().text();
 }
 
 TEST(ImportMicroovn, status_says_names_addresses_and_services) {
@@ -51,7 +51,7 @@ TEST(ImportMicroovn, what_cannot_be_read_is_not_taken_for_missing) {
   ASSERT_TRUE(files.write(tree + "/data/env/ovn.env", "OVN_LOCAL_IP=\"192.0.2.11\"\n", 0600));
   std::filesystem::create_directories(tree + "/data/pki/cacert.pem");
   std::string ca;
-  const auto imported = survey::import_microovn(tree, "edge", files, ca);
+  const auto imported = importer::import_microovn(tree, "edge", files, ca);
   ASSERT_FALSE(imported);
   EXPECT_EQ(imported.error().text(), "cannot read `" + tree + "/data/pki/cacert.pem`: it is a directory");
 }
@@ -144,8 +144,8 @@ class ByHand : public ::testing::Test {
     facts.set({host, look}, Seen{RowsSeen(std::move(table))});
   }
   std::string text(const std::string& cluster) const {
-    return survey::import_text(
-        survey::imported_from({hosts, facts, {{"192.0.2.11", "n1"}, {"192.0.2.12", "5d1c"}}}, cluster),
+    return importer::import_text(
+        importer::imported_from({hosts, facts, {{"192.0.2.11", "n1"}, {"192.0.2.12", "5d1c"}}}, cluster),
         ssh_of({}));
   }
 };
@@ -182,7 +182,7 @@ TEST_F(ByHand, chassis_of_centrals_elsewhere_keep_them) {
 }
 
 TEST(Import, nodes_inherit_ssh_and_keep_their_notes_and_own_hosts) {
-  survey::Imported imported;
+  importer::Imported imported;
   imported.desired.cluster.name = "edge";
   NodeSpec& node = imported.desired.nodes["n1.example.net"];
   node.address = "192.0.2.11";
@@ -190,7 +190,7 @@ TEST(Import, nodes_inherit_ssh_and_keep_their_notes_and_own_hosts) {
   imported.notes_on_node("n1.example.net") = {"A note."};
   InitAnswers answers;
   answers.user = "admin";
-  const std::string text = survey::import_text(imported, ssh_of(answers));
+  const std::string text = importer::import_text(imported, ssh_of(answers));
   EXPECT_TRUE(text.contains("[ssh]\nuser = \"admin\"\n\n")) << text;
   EXPECT_TRUE(
       text.ends_with("# A note.\n[nodes.\"n1.example.net\"]\naddress = \"192.0.2.11\"\n"
@@ -212,7 +212,7 @@ TEST(Import, a_host_that_does_not_answer_leaves_no_file) {
 TEST(Import, next_steps_name_the_ca_files_that_are_missing) {
   Desired desired;
   FakeFiles files;
-  const auto next = [&] { return survey::import_next_steps(desired, "site/kiln.toml", files); };
+  const auto next = [&] { return importer::import_next_steps(desired, "site/kiln.toml", files); };
   EXPECT_EQ(next(),
             "Next:\n"
             "  read the comments in site/kiln.toml\n"

@@ -12,22 +12,22 @@ bool is_saved_plan(const std::string& path, const World& world) {
   // A pipe would be empty for who reads it after this.
   constexpr std::size_t kEnough = 4096;
   const Result<std::string> text = world.files.read_start(path, kEnough, FileIo::Takes::regular_files);
-  return text && render::looks_like_saved_plan(*text);
+  return text && planfile::looks_like_saved_plan(*text);
 }
 
-std::optional<render::SavedPlan> load_saved(const std::string& path, World& world, Screen& screen) {
+std::optional<planfile::SavedPlan> load_saved(const std::string& path, World& world, Screen& screen) {
   const Result<std::string> text = world.files.read(path);
   if (!text) {
     screen.error(text.error().text(), "");
     return std::nullopt;
   }
-  Result<render::SavedPlan> saved = render::read_saved_plan(*text);
+  Result<planfile::SavedPlan> saved = planfile::read_saved_plan(*text);
   if (saved) return std::move(*saved);
   screen.error(path + ": " + saved.error().text(), "save a plan with `kiln plan -o FILE`");
   return std::nullopt;
 }
 
-std::optional<Wanted> wanted_of(const render::SavedPlan& saved, const FileIo& files, Screen& screen) {
+std::optional<Wanted> wanted_of(const planfile::SavedPlan& saved, const FileIo& files, Screen& screen) {
   const Scope scope = saved.scope ? *saved.scope : planner::read_scope(saved.plan.part);
   const config::SourceFiles sources(saved.sources);
   config::Loaded loaded = scope.renewals ? config::load_despite_networks(saved.file, files, sources)
@@ -50,8 +50,8 @@ std::optional<Wanted> wanted_of(const render::SavedPlan& saved, const FileIo& fi
   return Wanted{std::move(desired), std::move(loaded.sources)};
 }
 
-bool save_plan(const std::string& path, const render::SavedPlan& saved, World& world, Screen& screen) {
-  const Result<> written = world.files.write(path, render::saved_plan_text(saved), 0600);
+bool save_plan(const std::string& path, const planfile::SavedPlan& saved, World& world, Screen& screen) {
+  const Result<> written = world.files.write(path, planfile::saved_plan_text(saved), 0600);
   if (!written) {
     screen.error(written.error().text(), "the plan was not saved");
     return false;

@@ -355,8 +355,8 @@ engine::HistorySource history_of(const Desired& desired, const World& world, Scr
               const std::string& applied) { return config::descent_from_applied(*files, ours, applied); }};
 }
 
-render::Answers answers_of(const Desired& desired, const Facts& facts) {
-  render::Answers answers{desired.nodes.size(), {}};
+Answers answers_of(const Desired& desired, const Facts& facts) {
+  Answers answers{desired.nodes.size(), {}};
   for (const auto& [name, why] : silent_nodes(desired, facts)) answers.silent.push_back(name);
   return answers;
 }

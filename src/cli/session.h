@@ -8,8 +8,8 @@
 #include "cli/screen.h"
 #include "engine/observer.h"
 #include "engine/session.h"
+#include "model/plan_summary.h"
 #include "model/run_input.h"
-#include "render/plan_summary.h"
 
 namespace kiln::cli {
 
@@ -62,6 +62,6 @@ Result<std::string> journal_of(const Desired& desired, const World& world);
 Result<std::string> read_journal_of(const Desired& desired, const World& world);
 
 /// Which nodes answered, and whole: model/silence.h.
-render::Answers answers_of(const Desired& desired, const Facts& facts);
+Answers answers_of(const Desired& desired, const Facts& facts);
 
 }  // namespace kiln::cli

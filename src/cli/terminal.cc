@@ -7,13 +7,14 @@
 #include <set>
 #include <utility>
 
+#include "base/json_text.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "engine/history/remembered.h"
 #include "engine/safety/safeguards.h"
 #include "render/backup_text.h"
-#include "render/json_text.h"
-#include "render/plan_text.h"
+#include "render/plan/plan_text.h"
+#include "render/plan/words.h"
 #include "render/put_off.h"
 #include "render/reboot_text.h"
 #include "render/recovery_text.h"
@@ -99,7 +100,7 @@ void Terminal::found(const Diags& diags) {
 }
 
 void Terminal::show(const engine::Planned& planned) {
-  const render::Answers answers = answers_of(planned.desired, planned.facts);
+  const Answers answers = answers_of(planned.desired, planned.facts);
   const auto text = [&](const render::Style& style) {
     return render::plan_text(planned.plan, answers, style, arguments_.verbose, arguments_.full);
   };
@@ -227,7 +228,7 @@ ExitCode Terminal::end(const Report& report, const std::vector<Finding>& told) {
   if (std::exchange(creates_ca_, false) && world_.files.is_there(ca.dir + "/ca.pem"))
     screen_.talk(new_ca_reminder(ca));
   screen_.result([&] { return render::report_text(report, screen_.out_style(), arguments_.verbose, told); },
-                 [&] { return render::json_text(render::report_json(report, world_.own_cpu())); });
+                 [&] { return json_text(render::report_json(report, world_.own_cpu())); });
   return exit_code_of(engine::ending_of(report));
 }
 
@@ -236,7 +237,7 @@ void Terminal::show_stale(const std::string& plan_id, const std::vector<planner:
   screen_.talk(render::stale_text(stale, screen_.err_style()));
   if (is_result)
     screen_.result([] { return std::string(); },
-                   [&] { return render::json_text(render::stale_json(plan_id, stale)); });
+                   [&] { return json_text(render::stale_json(plan_id, stale)); });
 }
 
 ExitCode converge(const Wanted& wanted, const std::string& command, const Arguments& arguments, World& world,

@@ -1,7 +1,7 @@
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "render/audit.h"
-#include "render/json_text.h"
 
 namespace kiln::render {
 

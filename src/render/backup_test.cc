@@ -2,9 +2,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "render/backup_text.h"
 #include "render/golden_for_test.h"
-#include "render/json_text.h"
 
 namespace kiln::render {
 namespace {

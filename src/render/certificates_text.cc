@@ -6,7 +6,7 @@
 
 #include "model/silence.h"
 #include "render/line.h"
-#include "render/plan_words.h"
+#include "render/plan/words.h"
 
 namespace kiln::render {
 namespace {

@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "render/diag_formats.h"
-#include "render/json_text.h"
 
 namespace kiln::render {
 namespace {

@@ -4,9 +4,9 @@
 #include <string_view>
 #include <utility>
 
+#include "base/json_text.h"
 #include "model/slugs.h"
 #include "render/diag_formats.h"
-#include "render/json_text.h"
 #include "render/line.h"
 
 // SARIF 2.1.0, https://docs.oasis-open.org/sarif/sarif/v2.1.0/; the sections are of that text.

@@ -4,12 +4,12 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "base/source_path_for_test.h"
 #include "doctor/checks.h"
 #include "render/doctor_json.h"
 #include "render/doctor_text.h"
 #include "render/golden_for_test.h"
-#include "render/json_text.h"
 #include "render/samples_for_test.h"
 #include "render/schema_for_test.h"
 

@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "render/json_text.h"
+#include "base/json_text.h"
 
 namespace kiln::render {
 namespace {

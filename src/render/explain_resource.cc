@@ -10,8 +10,8 @@
 #include "base/text.h"
 #include "model/finding.h"
 #include "render/line.h"
+#include "render/plan/words.h"
 #include "render/plan_graph.h"
-#include "render/plan_words.h"
 
 namespace kiln::render {
 namespace {

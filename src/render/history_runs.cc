@@ -3,7 +3,7 @@
 #include "base/text.h"
 #include "render/history_text.h"
 #include "render/line.h"
-#include "render/plan_words.h"
+#include "render/plan/words.h"
 #include "render/report_text.h"
 
 namespace kiln::render {

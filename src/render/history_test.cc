@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "base/text.h"
 #include "render/golden_for_test.h"
 #include "render/history_json.h"
 #include "render/history_text.h"
-#include "render/json_text.h"
 #include "render/line.h"
 #include "render/samples_for_test.h"
 

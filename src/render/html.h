@@ -7,7 +7,7 @@
 #include "model/plan.h"
 #include "model/spec.h"
 #include "render/graphviz.h"
-#include "render/plan_text.h"
+#include "render/plan/plan_text.h"
 #include "survey/port_list.h"
 #include "survey/status.h"
 

@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "render/json_text.h"
+#include "base/json_text.h"
 #include "render/picture.h"
 #include "render/table.h"
 

@@ -1,6 +1,6 @@
 #include <nlohmann/json.hpp>
 
-#include "render/json_text.h"
+#include "base/json_text.h"
 #include "render/logs.h"
 
 namespace kiln::render {

@@ -8,7 +8,7 @@
 
 #include "model/finding.h"
 #include "render/line.h"
-#include "render/plan_words.h"
+#include "render/plan/words.h"
 
 namespace kiln::render {
 namespace {

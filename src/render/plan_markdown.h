@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <string>
 
-#include "render/plan_text.h"
+#include "render/plan/plan_text.h"
 
 namespace kiln::render {
 

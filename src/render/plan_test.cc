@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "base/text.h"
+#include "planfile/plan_json.h"
 #include "render/document/draw.h"
 #include "render/golden_for_test.h"
-#include "render/json_text.h"
 #include "render/line.h"
 #include "render/plan/notices.h"
-#include "render/plan_json.h"
-#include "render/plan_text.h"
+#include "render/plan/plan_text.h"
 #include "render/put_off.h"
 #include "render/samples_for_test.h"
 #include "render/schema_for_test.h"
@@ -252,16 +252,16 @@ TEST(PlanSummary, waves_follow_the_longest_path) {
 }
 
 TEST(PlanJson, drift_whole) {
-  expect_golden("plan/drift/plan.json", json_text(plan_json(samples::drift(), {3, {"n3"}})));
+  expect_golden("plan/drift/plan.json", json_text(planfile::plan_json(samples::drift(), {3, {"n3"}})));
 }
 
 TEST(PlanJson, every_sample_fits_the_published_schema) {
   for (const Plan& plan : {samples::bring_up(), samples::drift(), samples::one_host(), samples::nothing()})
-    EXPECT_EQ(schema_problems("schemas/plan.schema.json", plan_json(plan, {3, {"n3"}})), "");
+    EXPECT_EQ(schema_problems("schemas/plan.schema.json", planfile::plan_json(plan, {3, {"n3"}})), "");
 }
 
 TEST(PlanJson, the_schema_refuses_what_it_should) {
-  nlohmann::json plan = plan_json(samples::one_host(), {1, {}});
+  nlohmann::json plan = planfile::plan_json(samples::one_host(), {1, {}});
   plan["steps"][0]["risk"] = "some";
   EXPECT_NE(schema_problems("schemas/plan.schema.json", plan), "");
 }

@@ -11,8 +11,8 @@
 #include "catalog/catalog.h"
 #include "model/silence.h"
 #include "render/line.h"
+#include "render/plan/words.h"
 #include "render/plan_text_parts.h"
-#include "render/plan_words.h"
 #include "resources/kind.h"
 
 namespace kiln::render {

@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "model/plan.h"
+#include "model/plan_summary.h"
 #include "render/document/document.h"
-#include "render/host_rows.h"
-#include "render/plan_summary.h"
+#include "render/plan/host_rows.h"
 #include "render/style.h"
 
 /// The parts of plan_document(). Texts are whole lines; for render/ only.

@@ -4,11 +4,11 @@
 #include <map>
 
 #include "base/text.h"
+#include "model/plan_summary.h"
 #include "render/line.h"
 #include "render/name_ranges.h"
-#include "render/plan_summary.h"
+#include "render/plan/words.h"
 #include "render/plan_text_parts.h"
-#include "render/plan_words.h"
 
 namespace kiln::render {
 namespace {

@@ -12,7 +12,7 @@
 #include "model/silence.h"
 #include "render/event_json.h"
 #include "render/line.h"
-#include "render/plan_words.h"
+#include "render/plan/words.h"
 #include "render/problem_list.h"
 
 namespace kiln::render {

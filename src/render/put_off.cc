@@ -9,7 +9,7 @@
 #include "base/text.h"
 #include "model/silence.h"
 #include "render/line.h"
-#include "render/plan_words.h"
+#include "render/plan/words.h"
 
 namespace kiln::render {
 

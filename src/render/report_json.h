@@ -3,7 +3,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "model/event.h"
-#include "render/broken_checks.h"
+#include "render/plan/broken_checks.h"
 
 namespace kiln::render {
 

@@ -2,9 +2,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "render/golden_for_test.h"
 #include "render/history_text.h"
-#include "render/json_text.h"
 #include "render/report_json.h"
 #include "render/report_text.h"
 #include "render/samples_for_test.h"

@@ -9,9 +9,9 @@
 #include "render/document/draw.h"
 #include "render/line.h"
 #include "render/plan/notices.h"
-#include "render/plan_text.h"
+#include "render/plan/plan_text.h"
+#include "render/plan/words.h"
 #include "render/plan_text_parts.h"
-#include "render/plan_words.h"
 #include "render/readiness.h"
 
 namespace kiln::render {

@@ -3,8 +3,8 @@
 #include "doctor/doctor.h"
 #include "model/event.h"
 #include "model/plan.h"
+#include "model/plan_summary.h"
 #include "render/history_text.h"
-#include "render/plan_summary.h"
 #include "survey/status.h"
 
 /// Hand-made values for the tests of render/ and cli/.

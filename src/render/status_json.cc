@@ -2,10 +2,10 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
+#include "planfile/plan_json.h"
 #include "render/certificates.h"
 #include "render/history_json.h"
-#include "render/json_text.h"
-#include "render/plan_json.h"
 
 namespace kiln::render {
 
@@ -146,9 +146,9 @@ json status_json(const survey::Status& status) {
           {"down_ports", list_of(status.networks.down_ports, down_port_json)},
           {"unchecked",
            list_of(of_checks(status, Health::unknown), [](const Finding& one) { return one.evidence; })},
-          {"warnings", troubles_json(of_checks(status, Health::warn))},
-          {"troubles", troubles_json(of_checks(status, Health::fail))},
-          {"beside", beside_json(status.beside)},
+          {"warnings", planfile::troubles_json(of_checks(status, Health::warn))},
+          {"troubles", planfile::troubles_json(of_checks(status, Health::fail))},
+          {"beside", planfile::beside_json(status.beside)},
           {"pending",
            {{"changes", status.pending.changes},
             {"unknown", status.pending.unknown},

@@ -2,9 +2,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "render/certificates.h"
 #include "render/golden_for_test.h"
-#include "render/json_text.h"
 #include "render/samples_for_test.h"
 #include "render/status/status_document.h"
 #include "render/status_json.h"

@@ -1,7 +1,7 @@
 #include <nlohmann/json.hpp>
 
-#include "render/json_text.h"
-#include "render/plan_json.h"
+#include "base/json_text.h"
+#include "planfile/plan_json.h"
 #include "render/watch.h"
 
 namespace kiln::render {
@@ -22,7 +22,7 @@ std::string watched_json(const engine::Watched& watched, TimePoint now) {
                     {"in_charge", watched.in_charge},
                     {"applied", watched.applied},
                     {"left", std::move(left)},
-                    {"troubles", troubles_json(watched.troubles)},
+                    {"troubles", planfile::troubles_json(watched.troubles)},
                     {"notes", watched.notes},
                     {"errors", watched.errors},
                     {"text", watched_text(watched, {.width = 2000})}});

@@ -16,8 +16,8 @@
 #include "engine/safety/unattended.h"
 #include "ovsdb/standalone.h"
 #include "pki/authority.h"
+#include "planfile/saved_plan.h"
 #include "planner/recheck.h"
-#include "render/saved_plan.h"
 
 // The files that each release stored on the control machine open with all their content.
 
@@ -188,7 +188,7 @@ TEST(PlanFormat2, still_matches_its_id) {
   for (const char* release : {"c310742", "c8faa6a0", "be525148"}) {
     for (const char* pattern : {"*.plan", "*/*.plan"}) {
       for (const std::string& name : sample_names(release, pattern)) {
-        const auto saved = render::read_saved_plan(sample_text(release, name));
+        const auto saved = planfile::read_saved_plan(sample_text(release, name));
         ASSERT_TRUE(saved) << saved.error().text();
         EXPECT_EQ(saved->earlier_format, "");
         EXPECT_THAT(planner::edited(saved->plan), IsEmpty()) << release << ' ' << name;
@@ -202,11 +202,11 @@ TEST(PlanFormat2, keeps_access_changes_module_instances_and_versions) {
   for (const std::string& name : sample_names("be525148", "*/*.plan")) {
     SCOPED_TRACE(name);
     const std::string text = sample_text("be525148", name);
-    const auto saved = render::read_saved_plan(text);
+    const auto saved = planfile::read_saved_plan(text);
     ASSERT_TRUE(saved) << saved.error().text();
     EXPECT_EQ(saved->defaults_version, 2);
     EXPECT_THAT(saved->kiln_version, HasSubstr("be52514"));
-    expect_contains(json::parse(render::saved_plan_text(*saved)), json::parse(text));
+    expect_contains(json::parse(planfile::saved_plan_text(*saved)), json::parse(text));
   }
 }
 

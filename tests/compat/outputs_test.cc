@@ -6,7 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "base/json_text.h"
 #include "cli/world_for_test.h"
+#include "planfile/plan_json.h"
 #include "render/backup_text.h"
 #include "render/certificates.h"
 #include "render/doctor_json.h"
@@ -14,14 +16,12 @@
 #include "render/event_json.h"
 #include "render/golden_for_test.h"
 #include "render/history_json.h"
-#include "render/json_text.h"
 #include "render/logs.h"
-#include "render/plan_json.h"
-#include "render/port_list.h"
+#include "render/ports/port_list.h"
 #include "render/report_json.h"
 #include "render/stale.h"
 #include "render/status_json.h"
-#include "render/test_json.h"
+#include "render/test/test_json.h"
 #include "render/watch.h"
 
 // Renders every output for programs that needs hosts into tests/golden/outputs, where interface.py reads its
@@ -40,7 +40,7 @@ const Finding kTrouble{kId, "n1", "", ""};
 /// The name is OUTPUT or OUTPUT.CASE.
 void expect_output(const std::string& name, const std::vector<json>& documents) {
   std::string text;
-  for (const json& document : documents) text += render::json_text(document);
+  for (const json& document : documents) text += json_text(document);
   render::expect_golden("outputs/" + name + ".json", text);
 }
 
@@ -129,7 +129,7 @@ StepReport step_that_is(StepStatus status) {
 }
 
 TEST(Outputs, plan) {
-  expect_output("plan", {render::plan_json(full_plan(), {1, {"n1"}})});
+  expect_output("plan", {planfile::plan_json(full_plan(), {1, {"n1"}})});
 }
 
 /// A check with each kind of evidence.
@@ -148,8 +148,9 @@ TEST(Outputs, plan_with_access_and_broken_checks) {
   plan.access = {{AccessChange::Effect::opens, "", "", {""}, {""}, in_module, {kId}},
                  {AccessChange::Effect::closes, "", "", {}, {}, {}, {}}};
   plan.address_owners["10.0.1.0/24"] = {{""}, ""};
-  expect_output("plan.checks", {render::plan_json(plan, {1, {}}), render::broken_checks_json(failed_checks()),
-                                render::broken_checks_json(fail(ErrorCode::failed, "no OVN"))});
+  expect_output("plan.checks",
+                {planfile::plan_json(plan, {1, {}}), render::broken_checks_json(failed_checks()),
+                 render::broken_checks_json(fail(ErrorCode::failed, "no OVN"))});
 }
 
 TEST(Outputs, apply_with_rollback) {

@@ -8,7 +8,7 @@ add_executable(kiln_fault_test
 # stdc++ first: else symbols that gmock leaves open would be taken from the first of kiln's archives that has a copy of
 # them, and the real transport would be linked, which no test here may reach.
 target_link_libraries(kiln_fault_test PRIVATE
-  GTest::gmock GTest::gtest_main stdc++ kiln_test_support kiln_config kiln_render kiln_source_path kiln_warnings)
+  GTest::gmock GTest::gtest_main stdc++ kiln_test_support kiln_config kiln_import kiln_render kiln_source_path kiln_warnings)
 kiln_compile(kiln_fault_test cold)
 set(timeout 120)
 if(KILN_SANITIZE OR CMAKE_CXX_FLAGS_DEBUG MATCHES "-O0")  # ten times slower, about

@@ -11,7 +11,7 @@
 #include "config/load.h"
 #include "fault/story.h"
 #include "render/golden_for_test.h"
-#include "render/plan_text.h"
+#include "render/plan/plan_text.h"
 
 // examples/*.toml on hosts that are as Debian's installer left them: the plan is the golden, and what it says
 // is all that is needed.

@@ -1,4 +1,4 @@
-#include "survey/import.h"
+#include "import/import.h"
 
 #include <gmock/gmock.h>
 
@@ -27,7 +27,7 @@ std::vector<std::string> plan_after_import(Lab& lab) {
   for (const auto& [name, node] : lab.desired.nodes) names[name] = name;
   NoEvents events;
   engine::Seams seams{lab.cluster, lab.cluster.time(), lab.cluster.random(), events};
-  Result<survey::Imported> imported = survey::import_hosts(lab.desired, names, "", seams, {});
+  Result<importer::Imported> imported = importer::import_hosts(lab.desired, names, "", seams, {});
   if (!imported) return {imported.error().text()};
   imported->desired.ca.dir = lab.desired.ca.dir;
   if (!imported->desired.provider.nodes.empty())

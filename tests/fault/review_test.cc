@@ -17,14 +17,14 @@
 #include "model/finding.h"
 #include "model/plan.h"
 #include "model/run_input.h"
+#include "planfile/saved_plan.h"
 #include "render/document/document.h"
 #include "render/golden_for_test.h"
 #include "render/html.h"
 #include "render/line.h"
-#include "render/plan_access.h"
+#include "render/plan/access.h"
+#include "render/plan/plan_text.h"
 #include "render/plan_markdown.h"
-#include "render/plan_text.h"
-#include "render/saved_plan.h"
 #include "support/lab.h"
 
 // What a reviewer sees when one configuration is applied and another one is planned.
@@ -383,7 +383,7 @@ TEST(Review, has_the_same_groups_in_every_format_and_in_a_saved_plan) {
   EXPECT_LT(open.find("<code>{ tcp = 5432 }</code>"), open.find("in t02..t05"));
   EXPECT_THAT(open, testing::AllOf(HasSubstr("in t02..t05"), HasSubstr(">Risks</h2>")));
   const auto saved =
-      render::read_saved_plan(render::saved_plan_text({plan, {1, {}}, "kiln.toml", {}, "now"}));
+      planfile::read_saved_plan(planfile::saved_plan_text({plan, {1, {}}, "kiln.toml", {}, "now"}));
   ASSERT_TRUE(saved.has_value());
   EXPECT_EQ(saved->plan.access, plan.access);
   EXPECT_EQ(saved->plan.address_owners, plan.address_owners);

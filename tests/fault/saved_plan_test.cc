@@ -4,8 +4,8 @@
 #include <functional>
 
 #include "fault/story.h"
+#include "planfile/saved_plan.h"
 #include "planner/fingerprint.h"
-#include "render/saved_plan.h"
 #include "support/lab.h"
 
 // A plan is saved, applied, killed in the middle of every action, and applied again: the file and not a new
@@ -20,7 +20,7 @@ using ::testing::IsEmpty;
 
 /// Through the text of the file.
 Plan saved(const Plan& plan) {
-  const auto read = render::read_saved_plan(render::saved_plan_text({plan, {}, "kiln.toml", {}, ""}));
+  const auto read = planfile::read_saved_plan(planfile::saved_plan_text({plan, {}, "kiln.toml", {}, ""}));
   EXPECT_TRUE(read) << (read ? "" : read.error().text());
   return read ? read->plan : Plan{};
 }

@@ -9,12 +9,13 @@
 #include "engine/observation/pending.h"
 #include "fault/story.h"
 #include "health/works.h"
+#include "planfile/plan_json.h"
 #include "planner/forecast.h"
 #include "planner/planner.h"
 #include "render/html.h"
-#include "render/plan_json.h"
+#include "render/plan/plan_text.h"
+#include "render/plan/words.h"
 #include "render/plan_markdown.h"
-#include "render/plan_text.h"
 #include "resources/daemon_status.h"
 
 // What plan and doctor report before and during an upgrade.
@@ -51,13 +52,13 @@ void expect_exact_forecast(Lab& lab, std::size_t irreversible) {
   }
   EXPECT_THAT(predicted, ::testing::UnorderedElementsAreArray(later));
   EXPECT_FALSE(first.later.incomplete);
-  EXPECT_EQ(render::summarize(first).irreversible, irreversible);
+  EXPECT_EQ(summarize(first).irreversible, irreversible);
 }
 
 TEST(UpgradeTotals, count_the_conversions_and_restarts_in_every_format) {
   Lab lab = before_upgrade();
   const Plan plan = lab.plan().plan;
-  const render::Answers answers{.total = 4, .silent = {}};
+  const Answers answers{.total = 4, .silent = {}};
   const std::string totals = "9 steps, 3 restarts, 2 irreversible.";
   for (const std::string& text :
        {render::plan_text(plan, answers, {.color = false, .utf8 = true, .width = 200}, false, false),
@@ -66,7 +67,7 @@ TEST(UpgradeTotals, count_the_conversions_and_restarts_in_every_format) {
     EXPECT_THAT(text, HasSubstr(totals));
     EXPECT_THAT(text, HasSubstr("Northbound to the schema of OVN 26.03"));
   }
-  const nlohmann::json json = render::plan_json(plan, answers);
+  const nlohmann::json json = planfile::plan_json(plan, answers);
   EXPECT_EQ(json["summary"]["steps"], 9);
   EXPECT_EQ(json["summary"]["restarts"], 3);
   EXPECT_EQ(json["summary"]["irreversible"], 2);
@@ -96,7 +97,7 @@ TEST(UpgradeTotals, count_the_conversions_only_if_an_unreachable_node_is_left_be
   lab.cluster.settle();
   EXPECT_EQ(lab.plan().plan.later, LaterRounds{});
   lab.desired.options.convert_without = {"n4"};
-  EXPECT_EQ(render::summarize(lab.plan().plan).irreversible, 2U);
+  EXPECT_EQ(summarize(lab.plan().plan).irreversible, 2U);
 }
 
 TEST(UpgradeTotals, count_nothing_that_waits_for_a_canary_to_soak) {
@@ -112,7 +113,7 @@ TEST(PlanTotals, are_called_a_minimum_if_the_next_round_cannot_be_predicted) {
   lab.cluster.by_hand("n1", {"ovn-ovsdb-server-nb.service", UnitVerb::stop});
   const Plan plan = lab.plan().plan;
   EXPECT_THAT(render::plan_markdown(plan, {}, 60000), HasSubstr("The totals are a minimum"));
-  EXPECT_EQ(render::plan_json(plan, {})["totals_incomplete"], true);
+  EXPECT_EQ(planfile::plan_json(plan, {})["totals_incomplete"], true);
   EXPECT_THAT(render::approval_question(plan), HasSubstr("and possibly more"));
 }
 
@@ -163,7 +164,7 @@ TEST(PausedUpgrade, does_not_hide_a_node_whose_schema_files_cannot_be_read) {
   lab.cluster.faults().hide({"n2", ReleaseLook{}});
   EXPECT_EQ(plan_check(lab).verdict(), Health::unknown);
   const Plan plan = lab.plan().plan;
-  EXPECT_EQ(render::summarize(plan).irreversible, 0U);
+  EXPECT_EQ(summarize(plan).irreversible, 0U);
   ASSERT_EQ(plan.readiness.size(), 4U);
   EXPECT_EQ(plan.readiness[1].why_not, "not ready");
   EXPECT_THAT(plan.readiness[1].next, HasSubstr("exit code 1")) << "the reason that the host gave";

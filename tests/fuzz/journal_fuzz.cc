@@ -6,11 +6,11 @@
 #include <nlohmann/json.hpp>
 
 #include "base/assert.h"
+#include "base/json_text.h"
 #include "engine/history/journal_read.h"
 #include "fuzz.h"
 #include "render/history_json.h"
 #include "render/history_text.h"
-#include "render/json_text.h"
 
 namespace kiln::engine {
 namespace {
@@ -67,7 +67,7 @@ void check_show(const PastRuns& past, std::size_t width) {
                                   .unread = past.unread};
     const std::string text = render::history_text(history, style);
     KILN_ASSERT(!text.empty() && std::ranges::none_of(text, control));
-    KILN_ASSERT(nlohmann::json::accept(render::json_text(render::history_json(history))));
+    KILN_ASSERT(nlohmann::json::accept(json_text(render::history_json(history))));
   }
 }
 

@@ -7,10 +7,10 @@
 
 #include "base/assert.h"
 #include "fuzz.h"
+#include "planfile/saved_plan.h"
 #include "render/line.h"
+#include "render/plan/plan_text.h"
 #include "render/plan_graph.h"
-#include "render/plan_text.h"
-#include "render/saved_plan.h"
 
 namespace kiln::render {
 namespace {

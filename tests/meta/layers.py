@@ -18,7 +18,7 @@ import tempfile
 
 RANKS = {"base": 0, "ovsdb": 1, "pki": 1, "model": 2, "match": 2, "catalog": 3, "rows": 3, "network": 4, "resources": 5,
          "transport": 5, "config": 5, "health": 6, "planner": 7, "engine": 8, "survey": 10, "sandbox": 6, "checks": 9,
-         "serve": 6, "guests": 6, "doctor": 11, "render": 12, "cli": 13}
+         "serve": 6, "guests": 6, "planfile": 3, "import": 10, "drops": 10, "doctor": 11, "render": 12, "cli": 13}
 PRINTERS = {"render", "cli"}
 # assert.cc prints because kiln is about to abort.
 MAY_PRINT = {"base/assert.cc"}

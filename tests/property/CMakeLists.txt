@@ -11,5 +11,5 @@ add_executable(kiln_property_test how_to_test.cc normal_forms_test.cc rows_test.
   "${PROJECT_SOURCE_DIR}/src/resources/resource_for_test.cc" "${PROJECT_SOURCE_DIR}/src/resources/operation_text_for_test.cc")
 target_include_directories(kiln_property_test PRIVATE "${PROJECT_SOURCE_DIR}/tests")
 target_link_libraries(kiln_property_test PRIVATE
-  kiln_config kiln_planner kiln_survey kiln_transport nlohmann_json::nlohmann_json GTest::gtest_main kiln_warnings)
+  kiln_config kiln_planner kiln_import kiln_transport nlohmann_json::nlohmann_json GTest::gtest_main kiln_warnings)
 kiln_unit_tests(kiln_property_test "property/")

@@ -3,15 +3,15 @@
 #include <random>
 
 #include "config/load_for_test.h"
+#include "import/import.h"
 #include "network/gateways.h"
 #include "network/rows_for_test.h"
 #include "network/rules.h"
 #include "resources/nb/rows.h"
-#include "survey/import.h"
 
 // One network, written in equivalent ways, has the same structure and the same findings.
 
-namespace kiln::survey::spellings_test {
+namespace kiln::importer::spellings_test {
 namespace {
 
 /// The seed chooses the gateways and the mistakes.
@@ -116,4 +116,4 @@ TEST(Spellings, of_one_network_have_equal_findings_and_verdicts) {
 }
 
 }  // namespace
-}  // namespace kiln::survey::spellings_test
+}  // namespace kiln::importer::spellings_test

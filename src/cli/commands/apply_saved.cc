@@ -2,35 +2,35 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "cli/commands/commands.h"
 #include "cli/sandbox_target.h"
 #include "cli/saved.h"
 #include "cli/terminal.h"
 #include "cli/version.h"
 #include "engine/converge.h"
-#include "render/json_text.h"
-#include "render/plan_text.h"
+#include "render/plan/plan_text.h"
 #include "render/stale.h"
 
 namespace kiln::cli {
 namespace {
 
-std::string advice_to_plan_again(const render::SavedPlan& saved, const std::string& path) {
+std::string advice_to_plan_again(const planfile::SavedPlan& saved, const std::string& path) {
   return fmt::format("create a new plan: kiln plan {}-o {} {}\n", saved.sandbox ? "--sandbox " : "", path,
                      saved.file);
 }
 
 /// Reports that the plan in the file `path` is stale because of its format.
-ExitCode refuse_earlier_format(const render::SavedPlan& saved, const std::string& path, Screen& screen) {
+ExitCode refuse_earlier_format(const planfile::SavedPlan& saved, const std::string& path, Screen& screen) {
   planner::Stale format{{"plan", saved.plan.id}, kCluster, "its format", saved.earlier_format,
-                        render::kPlanFormat,     {}};
+                        planfile::kPlanFormat,   {}};
   for (const Step& step : saved.plan.steps) format.voids.push_back(step.id);
   screen.talk(
       fmt::format("the plan is stale, and nothing was changed: an earlier kiln saved it in format {}, "
                   "without the current safety checks\n{}",
                   saved.earlier_format, advice_to_plan_again(saved, path)));
   screen.result([] { return std::string(); },
-                [&] { return render::json_text(render::stale_json(saved.plan.id, {format})); });
+                [&] { return json_text(render::stale_json(saved.plan.id, {format})); });
   return ExitCode::stale;
 }
 
@@ -69,7 +69,7 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
     return screen.fail(
         ExitCode::usage,
         "--allowed-signers checks a commit, not a saved plan: pass it to `kiln plan -o` instead", kUnchanged);
-  std::optional<render::SavedPlan> saved = load_saved(arguments.file, world, screen);
+  std::optional<planfile::SavedPlan> saved = load_saved(arguments.file, world, screen);
   if (!saved) return ExitCode::invalid;
   if (!saved->earlier_format.empty()) return refuse_earlier_format(*saved, arguments.file, screen);
   std::optional<Wanted> wanted = wanted_of(*saved, world.files, screen);

@@ -2,12 +2,12 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/sandbox_target.h"
 #include "cli/session.h"
 #include "render/backup_text.h"
-#include "render/json_text.h"
 
 namespace kiln::cli {
 namespace {
@@ -27,7 +27,7 @@ ExitCode run_backup(Wanted& wanted, const Arguments& arguments, World& world, Sc
                                                             world.files, arguments.folder, of);
   if (!backup) return screen.fail(ExitCode::failed, backup.error().text(), "no backup was created");
   screen.result([&] { return render::backup_text(*backup, screen.out_style()); },
-                [&] { return render::json_text(render::backup_json(*backup)); });
+                [&] { return json_text(render::backup_json(*backup)); });
   if (!of.recipients.empty()) screen.talk("encrypted to the keys in " + of.recipients + '\n');
   if (arguments.keep == 0) return ExitCode::done;
   const auto removed = engine::prune_backups(*backup, arguments.keep, world.files);

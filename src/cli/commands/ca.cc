@@ -4,6 +4,7 @@
 #include <istream>
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/terminal.h"
@@ -11,7 +12,6 @@
 #include "engine/credentials/pending_rotation.h"
 #include "model/silence.h"
 #include "render/certificates.h"
-#include "render/json_text.h"
 #include "survey/certificates.h"
 
 namespace kiln::cli {
@@ -40,7 +40,7 @@ ExitCode show(const survey::Trust& trust, const Desired& desired, Screen& screen
                   json["format_version"] = "1.0";
                   json["rotates"] = trust.rotates;
                   json["elsewhere"] = trust.elsewhere;
-                  return render::json_text(json);
+                  return json_text(json);
                 });
   const bool well = authority.problem.empty() && authority.days_left >= 0 && trust.elsewhere.empty();
   return well ? ExitCode::done : ExitCode::failed;
@@ -106,7 +106,7 @@ ExitCode tell_of_folder(const Result<bool>& changed, const CaSpec& ca, Screen& s
         return *changed ? "the CA is now in " + ca.dir + '\n'
                         : "the CA is already in " + ca.dir + "; nothing was changed\n";
       },
-      [&] { return render::json_text({{"format_version", "1.0"}, {"dir", ca.dir}, {"changed", *changed}}); });
+      [&] { return json_text({{"format_version", "1.0"}, {"dir", ca.dir}, {"changed", *changed}}); });
   return ExitCode::done;
 }
 

@@ -6,12 +6,12 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "base/json_text.h"
 #include "base/text.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/terminal.h"
 #include "render/certificates.h"
-#include "render/json_text.h"
 
 namespace kiln::cli {
 namespace {
@@ -57,7 +57,7 @@ ExitCode show(const Certificates& chosen, const survey::Trust& trust, const Argu
   screen.progress().clear_for_result();
   screen.result(
       [&] { return render::certificates_text(chosen, trust, screen.out_style(), arguments.verbose); },
-      [&] { return render::json_text(render::certificates_json(chosen)); });
+      [&] { return json_text(render::certificates_json(chosen)); });
   return std::ranges::all_of(chosen, &CertificateInUse::well) ? ExitCode::done : ExitCode::failed;
 }
 

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <system_error>
 
+#include "base/json_text.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/sandbox_target.h"
@@ -12,7 +13,6 @@
 #include "render/doctor_json.h"
 #include "render/doctor_metrics.h"
 #include "render/doctor_text.h"
-#include "render/json_text.h"
 #include "render/problem_list.h"
 
 namespace kiln::cli {
@@ -54,7 +54,7 @@ ExitCode examine_deployment(const Arguments& arguments, World& world, Screen& sc
   const bool summary = !arguments.verbose && render::is_large_fleet(desired.nodes.size());
   screen.result(
       [&] { return as_metrics ? metrics : render::doctor_text(checkup, screen.out_style(), summary); },
-      [&] { return render::json_text(render::doctor_json(checkup)); });
+      [&] { return json_text(render::doctor_json(checkup)); });
   if (checkup.verdict() != Health::pass && !as_metrics) remind_of_sandbox(arguments, screen);
   return doctor_exit_code(checkup.verdict());
 }

@@ -1,4 +1,4 @@
-#include "render/drops.h"
+#include "render/drops/drops.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -15,8 +15,8 @@
 #include "cli/sandbox_target.h"
 #include "cli/screen.h"
 #include "cli/session.h"
+#include "drops/collect.h"
 #include "model/id.h"
-#include "survey/drops/collect.h"
 
 namespace kiln::cli {
 namespace {
@@ -48,8 +48,8 @@ std::string why_no_drops(const Arguments& arguments) {
 }
 
 /// The files of --log. One that is given twice, or is a rotated copy of another, is read only once.
-Result<std::vector<survey::drops::LocalLog>> local_logs(const std::vector<std::string>& names) {
-  std::vector<survey::drops::LocalLog> given;
+Result<std::vector<drops::LocalLog>> local_logs(const std::vector<std::string>& names) {
+  std::vector<drops::LocalLog> given;
   for (const std::string& name : names) {
     std::error_code error;
     const std::filesystem::path path = std::filesystem::canonical(name, error);
@@ -58,10 +58,10 @@ Result<std::vector<survey::drops::LocalLog>> local_logs(const std::vector<std::s
                                             "`: " + (error ? error.message() : "it is not a regular file"));
     given.push_back({name, path.string()});
   }
-  std::ranges::stable_sort(given, {}, &survey::drops::LocalLog::path);
-  std::vector<survey::drops::LocalLog> logs;
-  for (const survey::drops::LocalLog& log : given) {
-    const auto includes_it = [&](const survey::drops::LocalLog& other) {
+  std::ranges::stable_sort(given, {}, &drops::LocalLog::path);
+  std::vector<drops::LocalLog> logs;
+  for (const drops::LocalLog& log : given) {
+    const auto includes_it = [&](const drops::LocalLog& other) {
       if (!log.path.starts_with(other.path)) return false;
       const std::string rest = log.path.substr(other.path.size());
       return rest.empty() ||
@@ -84,7 +84,7 @@ ExitCode run_drops(const Arguments& arguments, World& world, Screen& screen) {
   std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
 
-  survey::drops::Request request{
+  drops::Request request{
       .since_ms = *log_since(arguments.since.empty() ? "24h" : arguments.since, world.clock.now()),
       .filter = {.ports = given.ports, .groups = given.groups, .rules = given.rules},
       .nodes = arguments.nodes,
@@ -94,7 +94,7 @@ ExitCode run_drops(const Arguments& arguments, World& world, Screen& screen) {
     request.files = {{kSandboxChassis, wanted->desired.sandbox + "/ovn-controller.log", true}};
 
   Session session(wanted->desired, world, arguments, screen);
-  const auto summary = survey::drops::collect(wanted->desired, request, session.seams(), session.limits());
+  const auto summary = drops::collect(wanted->desired, request, session.seams(), session.limits());
   if (!summary) return refuse(summary.error().text());
   screen.result(
       [&] {

@@ -21,7 +21,7 @@ namespace {
 std::optional<Plan> plan_of(const Arguments& arguments, World& world, Screen& screen, ExitCode& code) {
   code = ExitCode::invalid;
   if (is_saved_plan(arguments.file, world)) {
-    std::optional<render::SavedPlan> saved = load_saved(arguments.file, world, screen);
+    std::optional<planfile::SavedPlan> saved = load_saved(arguments.file, world, screen);
     if (!saved) return std::nullopt;
     return std::move(saved->plan);
   }

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "base/text.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
@@ -12,7 +13,6 @@
 #include "engine/observation/global_keys_quickly.h"
 #include "render/history_json.h"
 #include "render/history_text.h"
-#include "render/json_text.h"
 
 namespace kiln::cli {
 namespace {
@@ -94,7 +94,7 @@ ExitCode run_history(Wanted& wanted, const Arguments& arguments, World& world, S
     add_runs_of_others(wanted.desired, past.runs, session, arguments, history);
   }
   screen.result([&] { return render::history_elsewhere_text(history, screen.out_style()); },
-                [&] { return render::json_text(render::history_json(history)); });
+                [&] { return json_text(render::history_json(history)); });
   return ExitCode::done;
 }
 

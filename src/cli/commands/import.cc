@@ -1,4 +1,4 @@
-#include "survey/import.h"
+#include "import/import.h"
 
 #include <fmt/format.h>
 
@@ -11,9 +11,9 @@
 #include "config/load.h"
 #include "config/paths.h"
 #include "engine/observation/pending.h"
+#include "import/ovirt.h"
+#include "import/text.h"
 #include "sandbox/sandbox.h"
-#include "survey/import_ovirt.h"
-#include "survey/import_text.h"
 
 namespace kiln::cli {
 namespace {
@@ -43,12 +43,12 @@ Desired hosts_of(const Arguments& arguments, std::map<std::string, std::string>&
   return hosts;
 }
 
-Result<survey::Imported> from_hosts(const Arguments& arguments, World& world, Screen& screen) {
+Result<importer::Imported> from_hosts(const Arguments& arguments, World& world, Screen& screen) {
   std::map<std::string, std::string> names;
   const Desired hosts = hosts_of(arguments, names);
   Session session(hosts, world, arguments, screen);
-  return survey::import_hosts(hosts, names, arguments.init.cluster, session.seams(), session.limits(),
-                              arguments.from == kOvirtSource);
+  return importer::import_hosts(hosts, names, arguments.init.cluster, session.seams(), session.limits(),
+                                arguments.from == kOvirtSource);
 }
 
 /// A path in the directory of `file` or below it becomes relative, so that the directory can be moved.
@@ -57,13 +57,13 @@ std::string relative_to(const std::string& path, const std::string& file) {
   return path.starts_with(directory) ? path.substr(directory.size()) : path;
 }
 
-Result<survey::Imported> from_northbound(const Arguments& arguments, World& world, Screen& screen) {
+Result<importer::Imported> from_northbound(const Arguments& arguments, World& world, Screen& screen) {
   Desired source;
   KILN_TRY_ASSIGN(source.northbound, northbound_to_read(arguments, world));
   Session session(source, world, arguments, screen);
-  KILN_TRY_ASSIGN(survey::Imported imported,
-                  survey::import_northbound(source, arguments.init.cluster, arguments.with_api,
-                                            session.seams(), session.limits()));
+  KILN_TRY_ASSIGN(importer::Imported imported,
+                  importer::import_northbound(source, arguments.init.cluster, arguments.with_api,
+                                              session.seams(), session.limits()));
   if (arguments.sandbox) {
     KILN_TRY_ASSIGN(const sandbox::Sandbox found, sandbox::find(arguments.file, world.environment));
     imported.desired.sandbox = found.directory;
@@ -125,10 +125,11 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
   }
   if (!may_replace(file, arguments, world, screen)) return ExitCode::failed;
   std::string ca_certificate;
-  Result<survey::Imported> imported =
+  Result<importer::Imported> imported =
       of_tree && arguments.from == kOvirtSource
-          ? survey::import_ovirt_tree(arguments.tree, arguments.init.cluster, world.files)
-      : of_tree ? survey::import_microovn(arguments.tree, arguments.init.cluster, world.files, ca_certificate)
+          ? importer::import_ovirt_tree(arguments.tree, arguments.init.cluster, world.files)
+      : of_tree
+          ? importer::import_microovn(arguments.tree, arguments.init.cluster, world.files, ca_certificate)
       : arguments.northbound.remotes.empty() && !arguments.sandbox
           ? from_hosts(arguments, world, screen)
           : from_northbound(arguments, world, screen);
@@ -147,12 +148,12 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
     text += fmt::format("wrote {}\n", beside(file, name));
   }
   // OVN accepts rows that are errors in a configuration.
-  std::string configuration = survey::import_text(*imported, ssh_of(arguments.init));
+  std::string configuration = importer::import_text(*imported, ssh_of(arguments.init));
   // A row that OVN ignores stays unmanaged, or the first apply would fail its health check.
   const std::string strict = "\n[safety]\nstrict = true\n";
-  while (survey::leave_out_invalid_rows(*imported, configuration,
-                                        load_unwritten(file, configuration + strict, world).diags))
-    configuration = survey::import_text(*imported, ssh_of(arguments.init));
+  while (importer::leave_out_invalid_rows(*imported, configuration,
+                                          load_unwritten(file, configuration + strict, world).diags))
+    configuration = importer::import_text(*imported, ssh_of(arguments.init));
   if (const ExitCode code = write_checked(file, configuration, "the imported settings", world, screen);
       code != ExitCode::done)
     return code;
@@ -171,7 +172,7 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
                      ? "The logical networks are not imported. Removing the snap deletes them, the bridges "
                        "and the CA.\n"
                        "Next:\n  follow docs/guides/microovn.md, which copies them first\n"
-                     : survey::import_next_steps(imported->desired, file, world.files)));
+                     : importer::import_next_steps(imported->desired, file, world.files)));
   return ExitCode::done;
 }
 

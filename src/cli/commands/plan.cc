@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "cli/commands/commands.h"
 #include "cli/graphviz.h"
 #include "cli/option_values.h"
@@ -18,15 +19,14 @@
 #include "engine/observation/global_keys.h"
 #include "model/run_record.h"
 #include "model/silence.h"
+#include "planfile/plan_json.h"
 #include "planner/since.h"
-#include "render/broken_checks.h"
 #include "render/html.h"
-#include "render/json_text.h"
+#include "render/plan/broken_checks.h"
+#include "render/plan/plan_text.h"
 #include "render/plan_graph.h"
-#include "render/plan_json.h"
-#include "render/plan_text.h"
 #include "render/report_json.h"
-#include "render/test_json.h"
+#include "render/test/test_json.h"
 #include "resources/nb/deployment.h"
 
 namespace kiln::cli {
@@ -108,9 +108,9 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
   if (broken && *broken)
     for (const std::string& warning : engine::take_unguarded(**broken)) screen.talk(warning + '\n');
   const Plan& plan = planned->plan;
-  const render::Answers answers = answers_of(planned->desired, planned->facts);
+  const Answers answers = answers_of(planned->desired, planned->facts);
   if (!arguments.out.empty()) {
-    render::SavedPlan saved{plan, answers, arguments.file, wanted->sources, format_utc(world.clock.now())};
+    planfile::SavedPlan saved{plan, answers, arguments.file, wanted->sources, format_utc(world.clock.now())};
     saved.scope = desired.options.scope;
     saved.kiln_version = kiln_version();
     saved.defaults_version = desired.defaults_version;
@@ -135,10 +135,10 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
     return render::plan_text(plan, answers, screen.out_style(), options);
   };
   screen.result(text, [&] {
-    nlohmann::json document = render::plan_json(plan, answers);
+    nlohmann::json document = planfile::plan_json(plan, answers);
     if (reachability) document.update(render::reachability_json(*reachability));
     if (broken) document.update(render::broken_checks_json(*broken));
-    return render::json_text(document);
+    return json_text(document);
   });
   if (reachability && !reachability->undecided.empty()) return ExitCode::failed;
   const ExitCode code = arguments.detailed_exitcode ? detailed(*planned) : ExitCode::done;

@@ -17,8 +17,8 @@
 #include "engine/observation/addresses.h"
 #include "model/fact.h"
 #include "model/pins.h"
-#include "render/port_inventories.h"
-#include "render/port_list.h"
+#include "render/ports/port_inventories.h"
+#include "render/ports/port_list.h"
 #include "survey/port_list.h"
 
 namespace kiln::cli {

@@ -8,7 +8,7 @@
 #include "doctor/doctor.h"
 #include "render/html.h"
 #include "render/picture.h"
-#include "render/reachability.h"
+#include "render/test/reachability.h"
 #include "survey/port_list.h"
 
 namespace kiln::cli {

@@ -2,21 +2,21 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "cli/commands/commands.h"
 #include "cli/graphviz.h"
 #include "cli/option_values.h"
 #include "cli/saved.h"
+#include "planfile/plan_json.h"
 #include "planner/recheck.h"
 #include "render/html.h"
-#include "render/json_text.h"
-#include "render/plan_json.h"
-#include "render/plan_text.h"
+#include "render/plan/plan_text.h"
 
 namespace kiln::cli {
 namespace {
 
 ExitCode run_show(const Arguments& arguments, World& world, Screen& screen) {
-  const std::optional<render::SavedPlan> saved = load_saved(arguments.file, world, screen);
+  const std::optional<planfile::SavedPlan> saved = load_saved(arguments.file, world, screen);
   if (!saved) return ExitCode::invalid;
   const auto wanted = arguments.format == "html" ? wanted_of(*saved, world.files, screen) : std::nullopt;
   if (arguments.format == "html" && !wanted) return ExitCode::invalid;
@@ -31,7 +31,7 @@ ExitCode run_show(const Arguments& arguments, World& world, Screen& screen) {
           return render::plan_markdown(saved->plan, saved->answers, arguments.most_bytes, options);
         return render::plan_text(saved->plan, saved->answers, screen.out_style(), options);
       },
-      [&] { return render::json_text(render::plan_json(saved->plan, saved->answers)); });
+      [&] { return json_text(planfile::plan_json(saved->plan, saved->answers)); });
   if (!saved->earlier_format.empty())
     screen.talk("warning: this plan has the earlier format " + saved->earlier_format +
                 ": `kiln apply` will refuse it, so create a new plan\n");

@@ -2,12 +2,12 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/sandbox_target.h"
 #include "cli/session.h"
 #include "doctor/doctor.h"
-#include "render/json_text.h"
 #include "render/status/status_document.h"
 #include "render/status_json.h"
 
@@ -24,7 +24,7 @@ ExitCode run_status(const Arguments& arguments, World& world, Screen& screen) {
   screen.findings({}, wanted->sources);
   screen.progress().clear_for_result();
   screen.result([&] { return render::status_text(status, screen.out_style(), arguments.verbose); },
-                [&] { return render::json_text(render::status_json(status)); });
+                [&] { return json_text(render::status_json(status)); });
   if (!status.healthy()) remind_of_sandbox(arguments, screen);
   return status.healthy() ? ExitCode::done : ExitCode::failed;
 }

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/json_text.h"
 #include "checks/probes/expand.h"
 #include "checks/test_runner.h"
 #include "cli/commands/commands.h"
@@ -17,9 +18,8 @@
 #include "config/git/git_files.h"
 #include "config/load.h"
 #include "render/html.h"
-#include "render/json_text.h"
-#include "render/test_json.h"
-#include "render/test_text.h"
+#include "render/test/test_json.h"
+#include "render/test/test_text.h"
 
 namespace kiln::cli {
 namespace {
@@ -122,7 +122,7 @@ ExitCode run_test(Wanted& wanted, const Arguments& arguments, World& world, Scre
     if (arguments.format == "markdown") return render::test_markdown(*run, arguments.most_bytes);
     return render::test_text(*run, screen.out_style(), arguments.verbose);
   };
-  screen.result(text, [&] { return render::json_text(render::test_json(*run)); });
+  screen.result(text, [&] { return json_text(render::test_json(*run)); });
   const Result<> saved = arguments.junit.empty()
                              ? Result<>()
                              : world.files.write(arguments.junit, render::test_junit(*run), 0644);

@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 
+#include "base/json_text.h"
 #include "checks/probes/probe.h"
 #include "checks/run.h"
 #include "checks/testbed/load_rows.h"
@@ -12,9 +13,8 @@
 #include "cli/sandbox_target.h"
 #include "cli/session.h"
 #include "cli/testbeds.h"
-#include "render/json_text.h"
-#include "render/test_json.h"
-#include "render/test_text.h"
+#include "render/test/test_json.h"
+#include "render/test/test_text.h"
 
 namespace kiln::cli {
 namespace {
@@ -64,7 +64,7 @@ ExitCode run_trace(const Arguments& arguments, World& world, Screen& screen) {
                                     : "on the configuration") +
       ", with OVN " + (*testbed)->version();
   screen.result([&] { return render::trace_text(*result, about, screen.out_style()); },
-                [&] { return render::json_text(render::trace_json(*result)); });
+                [&] { return json_text(render::trace_json(*result)); });
   return result->outcome.verdict == checks::Verdict::unknown ? ExitCode::failed : ExitCode::done;
 }
 

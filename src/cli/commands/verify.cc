@@ -1,13 +1,13 @@
 #include <nlohmann/json.hpp>
 #include <numeric>
 
+#include "base/json_text.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/sandbox_target.h"
 #include "cli/session.h"
 #include "engine/checking/check_record.h"
 #include "engine/checking/live_rows.h"
-#include "render/json_text.h"
 #include "render/report_json.h"
 #include "render/report_text.h"
 
@@ -44,7 +44,7 @@ ExitCode run_verify(Wanted& wanted, const Arguments& arguments, World& world, Sc
   for (StepReport& check : checks)
     if (check.status == StepStatus::skipped) check.status = StepStatus::failed;
   screen.result([&] { return render::checks_text(checks, screen.out_style()); },
-                [&] { return render::json_text(render::checks_json(checks)); });
+                [&] { return json_text(render::checks_json(checks)); });
   return all_done(checks) ? ExitCode::done : ExitCode::failed;
 }
 

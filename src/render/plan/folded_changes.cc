@@ -11,11 +11,11 @@
 #include "model/plan.h"
 #include "model/state.h"
 #include "render/document/document.h"
-#include "render/host_rows.h"
-#include "render/instance_groups.h"
 #include "render/name_ranges.h"
+#include "render/plan/host_rows.h"
+#include "render/plan/instance_groups.h"
+#include "render/plan/words.h"
 #include "render/plan_text_parts.h"
-#include "render/plan_words.h"
 #include "render/style.h"
 
 namespace kiln::render {

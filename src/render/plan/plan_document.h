@@ -3,9 +3,9 @@
 #include <cstdint>
 
 #include "model/plan.h"
+#include "model/plan_summary.h"
 #include "render/document/document.h"
-#include "render/plan_summary.h"
-#include "render/plan_text.h"
+#include "render/plan/plan_text.h"
 #include "render/style.h"
 
 namespace kiln::render {

@@ -13,13 +13,13 @@
 #include "model/plan.h"
 #include "model/spec.h"
 #include "model/state.h"
-#include "render/broken_checks.h"
 #include "render/document/document.h"
 #include "render/document/draw.h"
 #include "render/golden_for_test.h"
 #include "render/html.h"
+#include "render/plan/broken_checks.h"
+#include "render/plan/plan_text.h"
 #include "render/plan_markdown.h"
-#include "render/plan_text.h"
 #include "render/samples_for_test.h"
 
 namespace kiln::render::plan_document_test {

@@ -17,7 +17,7 @@
 #include "model/finding.h"
 #include "model/state.h"
 #include "planner/access/address_owners.h"
-#include "render/host_rows.h"
+#include "render/plan/host_rows.h"
 
 namespace kiln::render {
 namespace {

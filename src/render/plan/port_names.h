@@ -7,7 +7,7 @@
 
 #include "model/finding.h"
 #include "model/state.h"
-#include "render/host_rows.h"
+#include "render/plan/host_rows.h"
 
 namespace kiln::render {
 

@@ -12,7 +12,7 @@
 #include "model/silence.h"
 #include "render/document/draw.h"
 #include "render/plan/notices.h"
-#include "render/plan_words.h"
+#include "render/plan/words.h"
 #include "render/problem_list.h"
 #include "render/status/summary.h"
 

@@ -6,7 +6,7 @@
 #include "render/html.h"
 #include "render/picture.h"
 #include "render/picture_html.h"
-#include "render/port_list.h"
+#include "render/ports/port_list.h"
 #include "render/status/status_document.h"
 
 namespace kiln::render {

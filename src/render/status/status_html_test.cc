@@ -10,8 +10,8 @@
 #include "model/spec.h"
 #include "pki/digest.h"
 #include "render/html.h"
-#include "render/reachability.h"
 #include "render/samples_for_test.h"
+#include "render/test/reachability.h"
 #include "survey/port_list.h"
 #include "survey/status.h"
 

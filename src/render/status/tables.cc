@@ -8,7 +8,7 @@
 
 #include "base/text.h"
 #include "render/certificates.h"
-#include "render/plan_words.h"
+#include "render/plan/words.h"
 #include "render/readiness.h"
 #include "render/status/status_document.h"
 #include "render/table.h"

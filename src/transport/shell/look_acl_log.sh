@@ -89,7 +89,7 @@ print_acl_log() {
 # twice MOST in total.
 #
 # Of the allowed packets, only those that a security group in audit mode may have logged are kept. The source port is
-# reduced to what tells a request from a reply (survey/drops/suggestions.cc).
+# reduced to what tells a request from a reply (drops/suggestions.cc).
 count_acl_lines() {
   awk -v since="$1" -v most="$2" -v unit="$3" '
     function time_of(line) { return substr(line, 20, 1) == "." ? substr(line, 1, 23) : substr(line, 1, 19) ".000" }

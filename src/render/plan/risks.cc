@@ -1,0 +1,85 @@
+#include "render/plan/risks.h"
+
+#include <map>
+#include <utility>
+
+#include "base/text.h"
+#include "model/plan_summary.h"
+#include "render/line.h"
+#include "render/plan/host_rows.h"
+#include "render/plan_text_parts.h"
+
+namespace kiln::render {
+namespace {
+
+/// One kind of risk, and the resources or steps that have it.
+struct RiskGroup {
+  std::string heading;  ///< "Cannot be undone [irreversible]"
+  std::vector<HostRow> rows;
+};
+
+bool has_risk_tag(Risk risk) {
+  return risk == Risk::quorum || risk == Risk::data_plane;
+}
+
+std::string risk_heading(const Step& step) {
+  if (!has_risk_tag(step.risk))
+    return step.irreversible ? "Cannot be undone " + tags_of(step) : "Restarts a service";
+  const std::string effect =
+      step.risk == Risk::quorum ? "Affects the quorum of a database" : "May interrupt traffic";
+  return effect + (step.irreversible ? " and cannot be undone " : " ") + tags_of(step);
+}
+
+void add_lost_resources(const Plan& plan, Verb verb, const char* heading, std::size_t most_names,
+                        std::vector<RiskGroup>& groups) {
+  ChangeList changes = undescribed_changes(plan);
+  std::erase_if(changes, [&](const Change* change) { return change->verb != verb; });
+  if (!changes.empty()) groups.push_back({heading, resource_rows(changes, most_names)});
+}
+
+void add_risky_steps(const Plan& plan, std::vector<RiskGroup>& groups) {
+  std::map<std::pair<bool, Risk>, RiskGroup> by_severity;  // the worst is last
+  for (const std::vector<Step>* steps : {&plan.steps, &plan.later.steps})
+    for (const Step& step : *steps) {
+      const std::vector<std::string> services = restarted_services(step);
+      if (!step.irreversible && !has_risk_tag(step.risk) && services.empty()) continue;
+      std::string title = step.title;
+      if (!services.empty() && !title.contains("restart"))
+        title += " (restarts " + join(services, ", ") + ')';
+      if (steps == &plan.later.steps) title += " (later in the same apply)";
+      RiskGroup& group = by_severity[{step.irreversible, has_risk_tag(step.risk) ? step.risk : Risk::none}];
+      group.heading = risk_heading(step);
+      group.rows.push_back({{step.host}, one_line(title)});
+    }
+  for (auto at = by_severity.rbegin(); at != by_severity.rend(); ++at)
+    groups.push_back({at->second.heading, merge_rows(at->second.rows)});
+}
+
+/// "draining n2 disconnects 2 bound ports: ls1-vm2, vm9 (unmanaged)"
+std::string impact_text(const Impact& impact, std::size_t most_names) {
+  std::vector<std::string> names = impact.names;
+  if (names.size() > most_names) {
+    names.resize(most_names);
+    names.push_back("and " + std::to_string(impact.names.size() - most_names) + " more");
+  }
+  return impact.effect + ": " + join(names, ", ");
+}
+
+}  // namespace
+
+Section risks_section(const Plan& plan, const Answers& answers, std::size_t most_names) {
+  std::vector<RiskGroup> groups;
+  if (!plan.impacts.empty()) groups.push_back({"Interrupts ports and gateways that are in use", {}});
+  for (const Impact& impact : plan.impacts)
+    groups.back().rows.push_back({{kCluster}, one_line(impact_text(impact, most_names))});
+  add_lost_resources(plan, Verb::remove, "Deletes", most_names, groups);
+  add_lost_resources(plan, Verb::replace, "Replaces", most_names, groups);
+  add_risky_steps(plan, groups);
+  List list;
+  for (const RiskGroup& group : groups)
+    list.items.push_back(
+        {.text = group.heading + ':', .tone = Tone::warn, .below = host_items(group.rows, answers, 4)});
+  return {.title = "Risks", .blocks = {std::move(list)}};
+}
+
+}  // namespace kiln::render
