@@ -1,4 +1,4 @@
-#include "doctor/bgp.h"
+#include "doctor/checks.h"
 
 #include <fmt/core.h>
 

@@ -9,12 +9,7 @@
 
 #include "base/text.h"
 #include "base/visible_text.h"
-#include "doctor/bgp.h"
 #include "doctor/checks.h"
-#include "doctor/external.h"
-#include "doctor/other_software.h"
-#include "doctor/scale.h"
-#include "doctor/services.h"
 #include "doctor/trials/trials.h"
 #include "engine/checking/check_record.h"
 #include "engine/observation/addresses.h"
@@ -32,7 +27,6 @@
 #include "resources/host/mark.h"
 #include "resources/relay/relay.h"
 #include "resources/resources.h"
-#include "survey/provider_rows.h"
 #include "survey/status_parts.h"
 
 namespace kiln::doctor {

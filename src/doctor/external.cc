@@ -1,4 +1,4 @@
-#include "doctor/external.h"
+#include "doctor/checks.h"
 
 #include "base/text.h"
 #include "health/works.h"

@@ -8,7 +8,7 @@
 
 #include "base/seams.h"
 #include "base/text.h"
-#include "doctor/external.h"
+#include "doctor/checks.h"
 #include "engine/observation/pending.h"
 #include "health/chassis_doubts.h"
 #include "health/live_network.h"

@@ -1,4 +1,4 @@
-#include "doctor/other_software.h"
+#include "doctor/checks.h"
 
 #include <fmt/format.h>
 

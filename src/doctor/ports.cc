@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "doctor/checks.h"
-#include "doctor/scale.h"
 #include "model/silence.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/rbac.h"

@@ -1,4 +1,4 @@
-#include "doctor/scale.h"
+#include "doctor/checks.h"
 
 #include <algorithm>
 #include <cstddef>

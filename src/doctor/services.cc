@@ -1,4 +1,4 @@
-#include "doctor/services.h"
+#include "doctor/checks.h"
 
 #include <algorithm>
 #include <set>

@@ -41,7 +41,7 @@ std::vector<Finding> find_without_packets(const resources::Context& context, eng
 
 survey::Status read_status(const RunInput& desired, engine::Seams& seams, const engine::Limits& limits) {
   const survey::Checks checks{doctor_probes, find_without_packets};
-  return doctor::read_status(desired, seams, limits, &checks);
+  return survey::read_status(desired, seams, limits, &checks);
 }
 
 }  // namespace kiln::doctor

@@ -81,7 +81,7 @@ TEST_P(ModelTest, switches_on_one_physical_network_and_vlan_share_their_addresse
     add(catalog::logical_switch_port(), "lan/vm", {{"addresses", Texts{"02:00:00:00:00:12 203.0.113.2"}}});
     Report report(model());
     check_router_addresses(report);
-    return report.findings.empty() ? "" : report.findings.front().message;
+    return report.findings.empty() ? "" : report.findings.front().evidence;
   };
   EXPECT_EQ(duplicates_with(8), "");
   EXPECT_EQ(

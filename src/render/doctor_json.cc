@@ -4,7 +4,6 @@
 
 namespace kiln::render {
 
-using Health;
 using nlohmann::json;
 
 namespace {

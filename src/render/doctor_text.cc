@@ -13,8 +13,6 @@
 namespace kiln::render {
 namespace {
 
-using Finding;
-using Health;
 using doctor::Examination;
 
 constexpr std::size_t kVerdictWidth = 9;  ///< "UNKNOWN" and two spaces

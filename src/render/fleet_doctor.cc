@@ -22,7 +22,6 @@ std::string verdict_label(const char* verdict) {
 }
 
 ProblemList findings_of_fleet(const doctor::Checkup& checkup) {
-  using Health;
   ProblemList list;
   for (const Health health : {Health::fail, Health::unknown, Health::warn})
     for (const doctor::Examination& check : checkup.checks)

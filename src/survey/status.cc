@@ -5,8 +5,6 @@
 
 #include "base/address.h"
 #include "catalog/catalog.h"
-#include "doctor/external.h"
-#include "doctor/trials/ipsec.h"
 #include "engine/observation/addresses.h"
 #include "engine/observation/defaults.h"
 #include "engine/observation/former_nodes.h"
@@ -18,7 +16,6 @@
 #include "resources/central/readiness.h"
 #include "resources/context.h"
 #include "resources/nb/deployment.h"
-#include "survey/provider_rows.h"
 #include "survey/status_parts.h"
 
 namespace kiln::survey {

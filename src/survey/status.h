@@ -120,7 +120,6 @@ struct NetworkStatus {
   std::vector<RouterStatus> routers;
   std::vector<VipStatus> vips;
   std::vector<DownPort> down_ports;  ///< those with a workload come first
-};  ///< about guests and VIPs; they do not make the status unhealthy
 };
 
 struct Status {

@@ -1,4 +1,3 @@
-#include "doctor/bgp.h"
 #include "survey/status_parts.h"
 
 #include <algorithm>

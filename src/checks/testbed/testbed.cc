@@ -88,7 +88,7 @@ void add_rows_of_incomplete_routers(const network::Model& model, std::vector<hea
       continue;
     const bool is_nat = row.kind == &catalog::nat();
     rows.push_back({{row.kind->name, row.label()},
-                    is_nat ? row.place() : finding.span,
+                    is_nat ? row.place() : finding.place,
                     is_nat ? "router " + row.parent->label() +
                                  " has no gateway in the sandbox, so its NAT rules translate nothing"
                            : finding.problem,

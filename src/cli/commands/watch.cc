@@ -30,7 +30,7 @@ engine::Watcher watcher_of(Wanted& shown, const Arguments& arguments, World& wor
   const auto write_metrics = [&](const RunInput& desired, const engine::Watched& watched,
                                  const engine::WatchMemory& memory) {
     Session session(desired, world, arguments, screen);
-    const survey::Status status = doctor::read_status(desired, session.seams(), session.limits());
+    const survey::Status status = survey::read_status(desired, session.seams(), session.limits());
     const survey::Trust trust = survey::read_trust(desired, session.seams(), session.limits());
     return world.files.write(desired.watch.metrics_file,
                              render::watched_metrics(watched, memory, status, trust, world.clock.now()),

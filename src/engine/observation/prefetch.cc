@@ -101,8 +101,7 @@ struct Prefetcher {
     const DocumentView documents(
         means.files,
         [this](const std::string& path, std::size_t most, FileIo::Takes takes) -> Result<std::string> {
-          if (path == config::pins_path(means.file))
-            return std::string(config::kPinsVersionKey) + " = " + std::to_string(config::kPinsVersion) + '\n';
+          if (path == config::pins_path(means.file)) return config::pins_text({});
           KILN_TRY_ASSIGN(const std::string text, read_once(path, most, takes));
           std::optional<std::string> kept = config::without_networks(text);
           if (!kept) return fail(ErrorCode::failed, "it has a multi-line string");

@@ -51,9 +51,9 @@ std::map<std::tuple<std::string, Uuid, Uuid>, std::string> conflicts_in(const ne
   check_router_addresses(report);
   std::map<std::tuple<std::string, Uuid, Uuid>, std::string> conflicts;
   for (const network::RowFinding& finding : report.findings)
-    if (finding.row->manager() != finding.other->manager() && finding.severity == Severity::error)
+    if (finding.row->manager() != finding.other->manager() && finding.severity == Health::fail)
       conflicts[{finding.detail, std::min(finding.row->uuid, finding.other->uuid),
-                 std::max(finding.row->uuid, finding.other->uuid)}] = finding.message;
+                 std::max(finding.row->uuid, finding.other->uuid)}] = finding.evidence;
   return conflicts;
 }
 

@@ -76,10 +76,10 @@ class MatchSets {
       report(row, {.kind = match::Problem::Kind::unverified,
                    .range = *parsed.open_comment,
                    .message = "`//` comment at the end",
-                   .fix = "write it as `/* … */`; most OVN releases ignore this ACL"});
+                   .help = "write it as `/* … */`; most OVN releases ignore this ACL"});
     for (const match::Problem& lost : match::lost_tests(*parsed.expression))
       report_.warning("ineffective-match", row, "match", lost.message + " in " + match_of(row))
-          .advise(lost.fix)
+          .advise(lost.help)
           .range = lost.range;
     const auto entries = [&](const std::string& name) {
       const auto set = sets_.find('$' + name);
@@ -87,14 +87,14 @@ class MatchSets {
     };
     for (const match::Problem& costly : match::costly_tests(*parsed.expression, entries))
       report_.warning("costly-match", row, "match", costly.message + " in " + match_of(row))
-          .advise(costly.fix)
+          .advise(costly.help)
           .range = costly.range;
     for (const match::Leaf& leaf : match::leaves(*parsed.expression)) {
       if (leaf.field == "outport" && row.kind->find_key("direction") && row.text("direction") == "from-lport")
         report(row, {.kind = match::Problem::Kind::suspicious,
                      .range = leaf.field_range,
                      .message = "`outport` is never true for direction `from-lport`",
-                     .fix = "test `inport` or the destination address, or write direction = \"to-lport\""});
+                     .help = "test `inport` or the destination address, or write direction = \"to-lport\""});
       if (lacks_field(leaf.field))
         report_
             .missing("bad-match", row, "match", "",
@@ -132,11 +132,11 @@ class MatchSets {
             : report_.warning(
                   problem.kind == match::Problem::Kind::unverified ? "unverified-match" : "suspicious-match",
                   row, "match", message);
-    finding.advise(problem.fix).range = problem.range;
+    finding.advise(problem.help).range = problem.range;
     finding.may_be_written = true;  // validation has reported it, and refuses it if that is asked for
     if (is_error)
       finding.unhealthy("the match is invalid (" + problem.message + ')' + so_it_is_ignored(row),
-                        problem.fix.empty() ? "correct the match" : problem.fix);
+                        problem.help.empty() ? "correct the match" : problem.help);
   }
 
   void check_constant(const Row& row, const match::Leaf& leaf, const match::Constant& constant) {
@@ -147,8 +147,8 @@ class MatchSets {
     if (is_group && &row.kind->parent() == &catalog::logical_router())
       return report(row, {.range = constant.range,
                           .message = fmt::format("port group `{}` cannot be used", name),
-                          .fix = fmt::format("test the addresses of its ports, as in `ip4.src == ${}_ip4`",
-                                             constant.name)});
+                          .help = fmt::format("test the addresses of its ports, as in `ip4.src == ${}_ip4`",
+                                              constant.name)});
     const auto found = sets_.find(name);
     if (found == sets_.end()) return report_unknown(row, constant, name);
     const NamedSet& set = found->second;
@@ -157,7 +157,7 @@ class MatchSets {
              {.kind = allows_ordering(set) ? match::Problem::Kind::suspicious : match::Problem::Kind::error,
               .range = leaf.operator_range,
               .message = fmt::format("`{}` is used with address set `{}`", to_string(leaf.op), name),
-              .fix = "use `==` or `!=`"});
+              .help = "use `==` or `!=`"});
     const match::Field* field = match::find_field(leaf.field);
     if (!field || set.width == 0 || set.width == field->width || (leaf.bits && set.width < field->width))
       return;
@@ -170,9 +170,9 @@ class MatchSets {
                                    : set.width == 48 ? "MAC"
                                                      : "IPv6",
                                    name),
-            .fix = fmt::format("compare the set with `{0}.src` or `{0}.dst`", set.width == 32   ? "ip4"
-                                                                              : set.width == 48 ? "eth"
-                                                                                                : "ip6")});
+            .help = fmt::format("compare the set with `{0}.src` or `{0}.dst`", set.width == 32   ? "ip4"
+                                                                               : set.width == 48 ? "eth"
+                                                                                                 : "ip6")});
   }
 
   const std::vector<std::string>& entries_of(const NamedSet& set) {
