@@ -80,9 +80,7 @@ TEST(DoctorMembers, the_last_that_answers_knows_that_the_majority_is_gone) {
     raft.leader = "unknown";
   });
   const std::string found = ward.check("quorum");
-  EXPECT_TRUE(
-      found.starts_with("FAIL n1: its member of OVN_Northbound has the status: disconnected from the cluster "
-                        "(election timeout)\n"))
+  EXPECT_TRUE(found.starts_with("FAIL n1: this member sees no leader of OVN_Northbound (role: candidate)\n"))
       << found;
   EXPECT_NE(found.find("FAIL n2: OVN_Northbound: the database server does not respond"), std::string::npos)
       << found;
@@ -136,9 +134,11 @@ TEST(Doctor, where_nothing_was_ever_applied_nothing_works) {
   bench.transport.otherwise = Absent{};
   const Checkup checkup = examine(engine::centrals(3), bench.seams, bench.limits);
   EXPECT_EQ(checkup.verdict(), Health::fail);
-  EXPECT_EQ(
-      checkup.checks[2].findings.front(),
-      (Finding{Health::fail, "OVN_Northbound", "no node is running a member of this database", kApply}));
+  EXPECT_EQ(checkup.checks[2].findings.front(),
+            (Finding{.evidence = "no node is running a member of this database",
+                     .fix = kApply,
+                     .subject = "OVN_Northbound",
+                     .slug = "quorum"}));
   EXPECT_EQ(bench.transport.acted, Slugs{});
 }
 
@@ -163,8 +163,10 @@ TEST(Doctor, where_the_file_does_not_fit_the_hosts_that_comes_before_an_apply) {
   const Checkup checkup = examine(engine::centrals(1), bench.seams, bench.limits);
   EXPECT_EQ(checkup.checks.back().verdict(), Health::fail);
   EXPECT_EQ(checkup.checks[2].findings.front(),
-            (Finding{Health::fail, "OVN_Northbound", "no node is running a member of this database",
-                     "first fix the findings of the `plan` check, then run `kiln apply`"}));
+            (Finding{.evidence = "no node is running a member of this database",
+                     .fix = "first fix the findings of the `plan` check, then run `kiln apply`",
+                     .subject = "OVN_Northbound",
+                     .slug = "quorum"}));
 }
 
 TEST(Doctor, a_fix_that_is_a_sentence_about_apply_also_comes_after_the_plan_check) {
@@ -215,14 +217,11 @@ TEST(Doctor, with_centrals_of_others_only_the_nodes_are_judged) {
 TEST(DoctorMembers, a_member_without_a_leader) {
   Ward ward;
   ward.edit<RaftSeen>("n2", RaftLook{kNb}, [](RaftSeen& raft) { raft.leader = "unknown"; });
-  EXPECT_EQ(ward.check("quorum"),
-            "FAIL n2: its member of OVN_Northbound has no leader: it cannot reach a majority\n");
+  EXPECT_EQ(ward.check("quorum"), "FAIL n2: this member sees no leader of OVN_Northbound (role: follower)\n");
   ward.edit<RaftSeen>("n2", RaftLook{kNb}, [](RaftSeen& raft) {
     raft.status = "disconnected from the cluster (election timeout)";
   });
-  EXPECT_EQ(ward.check("quorum"),
-            "FAIL n2: its member of OVN_Northbound has the status: disconnected from the cluster (election "
-            "timeout)\n");
+  EXPECT_EQ(ward.check("quorum"), "FAIL n2: this member sees no leader of OVN_Northbound (role: follower)\n");
 }
 
 TEST(DoctorMembers, a_member_that_the_leader_does_not_hear) {

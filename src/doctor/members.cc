@@ -175,10 +175,10 @@ void judge_quorum(const Patient& patient, Examination& found) {
   for (const Database database : kClustered)
     for (Finding trouble : patient.troubles) {
       const HostName host = trouble.host;
-      if (trouble.resource != resources::database_id(host, database) ||
-          is_joining_or_leaving(patient.facts().seen<RaftSeen>(host, RaftLook{database})))
-        continue;
-      if (!trouble.evidence.contains(name_of(database))) trouble.evidence.insert(0, name_of(database) + ": ");
+      const auto* raft = patient.facts().seen<RaftSeen>(host, RaftLook{database});
+      if (trouble.resource != resources::database_id(host, database) || is_joining_or_leaving(raft)) continue;
+      // The state of a member is reported with the name of its database.
+      if (raft == nullptr || raft->works()) trouble.evidence.insert(0, name_of(database) + ": ");
       found.add(Health::fail, host, std::move(trouble));
     }
   std::vector<std::string> texts;

@@ -18,6 +18,7 @@ ovsdb::Value owned(const std::string& resource) {
 class BesideTest : public testing::Test {
  protected:
   void SetUp() override {
+    port_of(bench_.desired, "ls1/vm1");
     switches_ = {{row(1),
                   {{"name", "ls1"},
                    {"external_ids", owned("logical-switch/ls1")},

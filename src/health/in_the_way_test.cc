@@ -100,8 +100,8 @@ TEST_F(InTheWay, is_told_once_where_it_is_known) {
                      {"acls", ovsdb::Value(row(8))}}}});
   EXPECT_EQ(found(),
             "port ls1-vm2 is disabled\n"
-            "logical-switch/ls1 on cluster: an unmanaged ACL on ls1 drops traffic, and no allow rule has a "
-            "higher priority: drop, priority 2000, to-lport, ip4");
+            "logical-switch/ls1 on cluster: an unmanaged ACL on ls1 drops traffic, and no allow rule comes "
+            "before it: drop, priority 2000, to-lport, ip4");
 }
 
 }  // namespace

@@ -299,7 +299,9 @@ class Judge {
     // alike.
     if (!raft->knows_leader() && (raft->is_member() || raft->is_cut_off()))
       add(id, node.name, "this member sees no leader of " + name + " (role: " + raft->role + ')',
-          "check that the central nodes can reach each other on port " + std::to_string(raft_port(database)));
+          "run `kiln apply` to start stopped members, and check that the central nodes can reach each other "
+          "on port " +
+              std::to_string(raft_port(database)));
     else
       add(id, node.name,
           "this server is not a healthy member of " + name + ": " +

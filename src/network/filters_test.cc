@@ -86,8 +86,7 @@ TEST_F(FiltersTest, an_allow_excuses_an_unmanaged_drop_only_from_an_earlier_or_t
 }
 
 TEST_F(FiltersTest, an_unmanaged_allow_opens_only_the_drops_after_it_in_its_stage) {
-  const Texts opened{
-      "s/closed: an unmanaged ACL on logical switch s allows traffic that this ACL would drop"};
+  const Texts opened{"s/closed: an unmanaged ACL on switch s allows traffic that this ACL would drop"};
   acl("closed", {from_port_after_lb, 1, 1000}, "drop");
   for (const auto& [rank, action, opens] : {std::tuple(Rank{from_port, 0, 2000}, "allow", false),
                                             {{from_port_after_lb, 1, 1000}, "allow", true},

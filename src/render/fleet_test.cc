@@ -74,6 +74,12 @@ TEST(FleetStatus, shows_problems_first_and_merges_those_of_several_nodes) {
   status.databases[1].members[1].role = "candidate";
   status.databases[1].members[1].works = false;
   status.certificates.back().days_left = 9;
+  status.findings.push_back({.resource = {"certificate", "n1000/ovn-controller"},
+                             .host = "n1000",
+                             .evidence = "it expires in 9 days",
+                             .severity = Health::warn,
+                             .subject = "n1000",
+                             .slug = "certificates"});
   for (std::size_t i = 500; i <= 600; ++i)
     status.findings.push_back({{"chassis", node(i)},
                                node(i),

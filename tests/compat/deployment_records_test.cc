@@ -392,7 +392,7 @@ class GuestMarks : public HostMarks {
     FakeFiles files;
     files.files["/etc/kiln/podman/pods.json"] = text_of("etc/kiln/podman/pods.json");
     std::string script;
-    const Result<std::string> answer = cli::answer_netavark(
+    const Result<std::string> answer = guests::answer_netavark(
         {verb, "/run/netns/container"}, {.files = &files,
                                          .is_root = true,
                                          .read_input = [] { return text_of("netavark-request.json"); },

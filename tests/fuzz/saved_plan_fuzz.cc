@@ -23,7 +23,7 @@ void check_shown(const std::string& text) {
   KILN_ASSERT(!text.empty() && std::ranges::none_of(text, control));
 }
 
-void check_show(const SavedPlan& saved, std::size_t width) {
+void check_show(const planfile::SavedPlan& saved, std::size_t width) {
   const Style style{.color = false, .utf8 = width % 2 == 0, .width = width};
   check_shown(plan_text(saved.plan, saved.answers, style, false));
   check_shown(plan_text(saved.plan, saved.answers, style, true));
@@ -49,13 +49,13 @@ void check_order(const Plan& plan) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace kiln::render;
   const std::string text = kiln::fuzz::text_of(data, size);
-  const auto saved = read_saved_plan(text);
+  const auto saved = kiln::planfile::read_saved_plan(text);
   if (!saved) {
     KILN_ASSERT(saved.error().code() == kiln::ErrorCode::malformed && !saved.error().text().empty());
     return 0;
   }
-  KILN_ASSERT(looks_like_saved_plan(text));
-  const auto again = read_saved_plan(saved_plan_text(*saved));
+  KILN_ASSERT(kiln::planfile::looks_like_saved_plan(text));
+  const auto again = kiln::planfile::read_saved_plan(kiln::planfile::saved_plan_text(*saved));
   KILN_ASSERT(again && *again == *saved);
   check_order(saved->plan);
   check_show(*saved, 1 + size % 120);

@@ -65,7 +65,7 @@ healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
   run -0 kiln status -v
   shows "logical switch port theirs-p1 on theirs"
   ovn-nbctl acl-add ls1 to-lport 2000 icmp4 drop
-  reported "an unmanaged ACL on ls1 drops traffic, and no allow rule has a higher priority: drop, priority 2000, to-lport, icmp4"
+  reported "an unmanaged ACL on ls1 drops traffic, and no allow rule comes before it: drop, priority 2000, to-lport, icmp4"
   ovn-nbctl set ACL "$(ovn-nbctl --bare --columns=_uuid find ACL action=drop)" external_ids:kiln-meant=true
   run -0 kiln plan --detailed-exitcode
   ovn-nbctl acl-del ls1 -- ls-del theirs -- remove Logical_Switch ls1 other_config mcast_snoop

@@ -66,7 +66,7 @@ struct Underlay {
     std::string text;
     for (const Examination& check : trial({{context, ward.now}, {}, observe, random}))
       for (const Finding& found : check.findings)
-        text += fmt::format("{} {} {}: {}\n", check.check, to_string(found.verdict), found.subject,
+        text += fmt::format("{} {} {}: {}\n", check.check, to_string(found.severity), found.subject,
                             found.evidence);
     return text;
   }

@@ -48,7 +48,7 @@ struct FullPlan {
     plan.access = {access(AccessChange::Effect::opens, "group a", "OPENED"),
                    access(AccessChange::Effect::closes, "group b", "CLOSED")};
     plan.warnings = {"WARNING"};
-    plan.troubles = {{.resource = {"northd", "n1"}, .host = "n1", .seen = "SEEN", .fix = "FIX"}};
+    plan.troubles = {{.resource = {"northd", "n1"}, .host = "n1", .evidence = "SEEN", .fix = "FIX"}};
     plan.impacts = {{.effect = "IMPACT", .names = {"vm1"}}};
     plan.release_notes = {
         {.release = "OVN 26.03", .kind = "changed", .text = "NOTE", .source = "", .touches = {"s"}}};

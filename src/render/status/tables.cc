@@ -93,7 +93,7 @@ class StatusTables {
                       cell_of((member.lag ? std::to_string(*member.lag) : "-") + (is_behind ? " behind" : ""),
                               !is_behind, Tone::warn)});
     }
-    add(database.name + "  " + database_summary(database),
+    add(database.name + ' ' + database_summary(database),
         {"member", "server", "role", "status", "schema", "package", "lag"}, std::move(rows));
     if (!database.next_schema.empty())
       sections_.back().blocks.emplace_back(
