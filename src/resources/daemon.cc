@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "resources/paths.h"
+#include "resources/resource.h"
 
 namespace kiln::resources {
 namespace {
@@ -85,8 +86,7 @@ void Daemon::add_wanted(State& state) const {
 
 std::optional<std::string> Daemon::add_observed(const Facts& facts, const HostName& host,
                                                 State& state) const {
-  for (const Probe& probe : probes(host))
-    if (auto why = facts.unknown(host, probe.look)) return why;
+  if (auto why = why_unknown(facts, probes(host))) return why;
   if (const auto* seen = facts.seen<UnitSeen>(host, UnitLook{unit})) {
     state[unit] = state_of(*seen, drained);
     if (!drained) state[reload_path(*this)] = std::string(seen->needs_reload ? "changed on disk" : "loaded");

@@ -22,6 +22,13 @@ struct Foreign {  ///< it is there, but not ours, and may not be touched
 };
 using Observation = std::variant<Unknown, Absent, Foreign, State>;
 
+/// The reason of the first of the probes whose fact is unknown.
+inline std::optional<std::string> why_unknown(const Facts& facts, const std::vector<Probe>& probes) {
+  for (const Probe& probe : probes)
+    if (auto why = facts.unknown(probe.host, probe.look)) return why;
+  return std::nullopt;
+}
+
 /// An edge between resources: this one's steps wait for the other's (and, where the other does not change,
 /// for whatever that one waits for). A need of a resource that does not exist is dropped. If the other is put
 /// off, so is this one, unless only the order matters.

@@ -52,8 +52,7 @@ class BgpPorts : public Resource {
   }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look); why && !links_.empty()) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes()); why && !links_.empty()) return Unknown{*why};
     State state;
     for (const char* key : {kBridgeMappings, kPortMapping})
       if (const auto ours = elements(facts, key, true); !ours.empty())

@@ -100,8 +100,7 @@ class Vrf : public Resource {
   }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     const auto* text = facts.seen<TextSeen>(host(), look_);
     const auto* there = facts.seen<HostSeen>(host(), HostLook{});
     if (!text || !there) return Absent{};

@@ -124,8 +124,7 @@ class UnwantedClient : public Resource {
   std::vector<Probe> probes() const override { return marks_of_client(host()); }
   std::optional<State> wanted() const override { return std::nullopt; }
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     if (facts.absent(host(), FileLook{kEndpointsPath})) return Absent{};
     return State{{kEndpointsPath, std::string("current")}};
   }

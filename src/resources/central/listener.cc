@@ -55,8 +55,7 @@ class Listener : public Resource {
   std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(kCluster, probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     const auto* rows = facts.seen<RowsSeen>(kCluster, connections());
     if (!rows) return Absent{};
     const auto uuid = find(*rows);

@@ -244,8 +244,7 @@ class UnwantedNorthd : public Resource {
   std::optional<State> wanted() const override { return std::nullopt; }
   std::vector<Need> needs() const override { return needs_; }
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     State state;
     if (const auto* seen = facts.seen<UnitSeen>(host(), UnitLook{kNorthdUnit}))
       state[kNorthdUnit] = seen->active_state;

@@ -83,8 +83,7 @@ class Reach : public Resource {
     return needs;
   }
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(probe.host, probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     return Absent{};  // nobody knows before it was tried
   }
 

@@ -95,8 +95,7 @@ class ClientService : public Resource {
   }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     std::map<std::string, std::string> loaded = loaded_by_client(facts, host(), client_);
     if (loaded.empty()) return Absent{};
     State state = wanted().value_or(State{});

@@ -123,8 +123,7 @@ class CertificateResource : public Resource {
   }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(probe.host, probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     const auto* file = facts.seen<FileSeen>(host(), FileLook{certificate_path(daemon_)});
     const auto* key = facts.seen<FileSeen>(host(), FileLook{key_path(daemon_), false});
     if (!file || !key) return Absent{};

@@ -148,8 +148,7 @@ class Logging : public Resource {
   }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     const auto* file = facts.seen<FileSeen>(host(), FileLook{path_});
     const std::string drop_in_path = logging_path(daemon_.unit);
     State state;
@@ -246,8 +245,7 @@ class UnwantedLogging : public Resource {
     return {{runner_of(daemon_, host()), "log levels are set on the running daemon", true}};
   }
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     const auto* file = facts.seen<FileSeen>(host(), FileLook{path_});
     if (!file) return Absent{};
     return State{{path_, texts_of(levels_in(file->content))}};

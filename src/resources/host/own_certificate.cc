@@ -43,8 +43,7 @@ class OwnCertificate : public Resource {
   std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(probe.host, probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     if (const Result<> fit = check(facts); !fit)
       return Foreign{own_.certificate + " on " + host() + ": " + fit.error().text() +
                          "; replace it yourself, because kiln does not issue this certificate",

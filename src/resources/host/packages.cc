@@ -244,8 +244,7 @@ class UnwantedConditions : public Resource {
             {database_id(host(), Database::southbound), reason}};
   }
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     State state = remains(facts, host());
     return state.empty() ? Observation(Absent{}) : Observation(std::move(state));
   }

@@ -33,8 +33,7 @@ class AuthorityResource : public Resource {
     return State{{"certificate", std::string("of an authority")}, {"key", std::string("there")}};
   }
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(kController, probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     const auto* certificate = facts.seen<FileSeen>(kController, authority_look(ca_));
     const auto* key = facts.seen<FileSeen>(kController, authority_key_look(ca_));
     if (!certificate && !key) return Absent{};
@@ -118,8 +117,7 @@ class Trust : public Resource {
             {authority_id(cluster_), "the CA certificate must exist first"}};
   }
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(probe.host, probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     const auto* trusted = facts.seen<FileSeen>(host(), FileLook{kTrustPath});
     if (!trusted) return Absent{};
     if (!is_outdated(trusted->content)) {

@@ -113,8 +113,7 @@ class UnwantedNode : public Resource {
     const auto seen = entry_for(facts, node_.name);
     if (!seen) return Absent{};
     if (node_.state != "dead")
-      for (const Probe& probe : probes())
-        if (auto why = facts.unknown(probe.host, probe.look)) return Unknown{*why};
+      if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     return state_of(*seen);
   }
 

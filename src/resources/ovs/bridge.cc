@@ -75,8 +75,7 @@ class Bridge : public Resource {
   std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     if (switch_stopped_)
       return Unknown{"the bridge cannot be inspected until Open vSwitch runs on " + host()};
     State state;

@@ -44,8 +44,7 @@ class OpenVswitch : public Resource {
   }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     State state;
     if (auto why = add_enabled_seen(facts, host(), kOpenVswitchUnit, state)) return Unknown{*why};
     for (const char* unit : {kOpenVswitchUnit, kSwitchServerUnit, kSwitchUnit})
@@ -100,8 +99,7 @@ class UnwantedOpenVswitch : public Resource {
   std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     if (facts.absent(host(), FileLook{kSwitchMarkPath})) return Absent{};
     if (const auto* bridges = facts.seen<RowsSeen>(host(), bridges_look()))
       for (const auto& [uuid, row] : bridges->rows())

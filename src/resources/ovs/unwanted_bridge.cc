@@ -48,8 +48,7 @@ class UnwantedBridge : public Resource {
   std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     const auto* bridges = facts.seen<RowsSeen>(host(), bridges_look());
     if (!bridges || !bridges->rows().contains(row_)) return Absent{};
     const ovsdb::Row& bridge = bridges->rows().at(row_);

@@ -60,8 +60,7 @@ class UnwantedChassis : public Resource {
   std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : marks_of_chassis(host()))
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, marks_of_chassis(host()))) return Unknown{*why};
     State state;
     if (has_rows_)
       if (auto why = add_rows(facts, host(), state)) return Unknown{*why};

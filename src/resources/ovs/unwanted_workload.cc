@@ -54,8 +54,7 @@ class UnwantedWorkload : public Resource {
              .mutual = true}};
   }
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     const auto* rows = facts.seen<RowsSeen>(host(), ports_look());
     if (rows == nullptr || !rows->rows().contains(left_.port)) return Absent{};
     const ovsdb::Row& row = rows->rows().at(left_.port);

@@ -162,8 +162,7 @@ class PodmanResource : public Resource {
   }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(probe.host, probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     const PodmanFiles files = podman_files_on(facts, host());
     for (const std::string& network : networks_)
       if (files.unmanaged.contains(podman_network_path(network)))

@@ -124,8 +124,7 @@ const GatewayMoves& gateway_moves(const Context& context) {
     if (!desired.provider.is_configured() || desired.mode() == Mode::sandbox || context.options.destroys ||
         !manages_rows(desired, context.placement))
       return found;
-    for (const Probe& probe : gateway_probes())
-      if (const auto why = context.facts.unknown(probe.host, probe.look)) return without_rows(context, *why);
+    if (const auto why = why_unknown(context.facts, gateway_probes())) return without_rows(context, *why);
     found.gateways = network::ProviderGateways::of(desired.provider, network::nodes_by_physnet(desired));
     const network::Model& model = live_model(context);
     for (const network::Row& router : model.all(catalog::logical_router()))

@@ -42,8 +42,7 @@ class ProviderUserResource : public Resource {
   }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(host(), probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     if (facts.absent(host(), FileLook{kProviderUserMark})) return Absent{};
     const auto* users = facts.seen<FileSeen>(host(), FileLook{kPasswd});
     const bool exists =

@@ -72,8 +72,7 @@ class RelayResource : public Resource {
   }
 
   Observation observe(const Facts& facts) const override {
-    for (const Probe& probe : probes())
-      if (auto why = facts.unknown(probe.host, probe.look)) return Unknown{*why};
+    if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     if (facts.absent(host(), relay_unit_look())) return Absent{};
     State state;
     if (auto why = add_unit_file_seen(facts, host(), kRelayUnit, unit_.text, state)) return Unknown{*why};
