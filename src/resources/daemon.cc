@@ -99,7 +99,8 @@ std::optional<std::string> Daemon::add_observed(const Facts& facts, const HostNa
   }
   if (const auto* seen = facts.seen<FileSeen>(host, FileLook{environment_path}))
     state[environment_path] = options_in(seen->content);
-  return add_file_seen(facts, host, drop_in_path(unit), drop_in(), state);
+  add_file_seen(facts, host, drop_in_path(unit), drop_in(), state);
+  return std::nullopt;
 }
 
 bool Daemon::untouched(const State& seen) const {
@@ -157,37 +158,33 @@ bool is_masked(const UnitSeen* unit) {
          (unit->load_state == "masked" || unit->file_state == "masked");
 }
 
-void add_enabled(State& wanted, const std::string& unit) {
+void add_unit_wanted(State& wanted, const std::string& unit) {
+  wanted[unit] = std::string("active");
   wanted[at_boot(unit)] = std::string("enabled");
 }
 
-std::optional<std::string> add_enabled_seen(const Facts& facts, const HostName& host, const std::string& unit,
-                                            State& observed) {
-  if (auto why = facts.unknown(host, UnitLook{unit})) return why;
-  if (const auto* seen = facts.seen<UnitSeen>(host, UnitLook{unit}))
-    observed[at_boot(unit)] = seen->file_state;
-  return std::nullopt;
+void add_unit_seen(const Facts& facts, const HostName& host, const std::string& unit, State& observed) {
+  const auto* seen = facts.seen<UnitSeen>(host, UnitLook{unit});
+  if (!seen) return;
+  observed[unit] = seen->active_state;
+  observed[at_boot(unit)] = seen->file_state;
 }
 
 void add_file_wanted(State& wanted, const std::string& path) {
   wanted[path] = std::string("current");
 }
 
-std::optional<std::string> add_file_seen(const Facts& facts, const HostName& host, const std::string& path,
-                                         const std::string& content, State& observed) {
-  if (auto why = facts.unknown(host, FileLook{path})) return why;
+void add_file_seen(const Facts& facts, const HostName& host, const std::string& path,
+                   const std::string& content, State& observed) {
   if (const auto* seen = facts.seen<FileSeen>(host, FileLook{path}))
     observed[path] = std::string(seen->content == content ? "current" : "differs");
-  return std::nullopt;
 }
 
-std::optional<std::string> add_unit_file_seen(const Facts& facts, const HostName& host,
-                                              const std::string& unit, const std::string& content,
-                                              State& observed) {
-  if (auto why = add_file_seen(facts, host, unit_path(unit), content, observed)) return why;
+void add_unit_file_seen(const Facts& facts, const HostName& host, const std::string& unit,
+                        const std::string& content, State& observed) {
+  add_file_seen(facts, host, unit_path(unit), content, observed);
   const auto* seen = facts.seen<UnitSeen>(host, UnitLook{unit});
   if (seen && seen->needs_reload) observed[unit_path(unit)] = std::string("not loaded");
-  return std::nullopt;
 }
 
 std::vector<std::string> reasons(const Change& change) {

@@ -49,20 +49,19 @@ std::optional<Duration> runs_for(const Facts& facts, const HostName& host, const
 /// It starts neither by itself nor when asked, after a reboot too.
 bool is_masked(const UnitSeen* unit);
 
-/// Adds "<unit>: enabled" to what is wanted and seen.
-void add_enabled(State& wanted, const std::string& unit);
-std::optional<std::string> add_enabled_seen(const Facts& facts, const HostName& host, const std::string& unit,
-                                            State& observed);
+/// A unit that runs and starts at boot, as two attributes. These and the following functions take an unknown
+/// fact for an absent one, so the caller checks its probes first.
+void add_unit_wanted(State& wanted, const std::string& unit);
+void add_unit_seen(const Facts& facts, const HostName& host, const std::string& unit, State& observed);
 
 /// The file as one attribute: "current", "differs", or not there.
 void add_file_wanted(State& wanted, const std::string& path);
-std::optional<std::string> add_file_seen(const Facts& facts, const HostName& host, const std::string& path,
-                                         const std::string& content, State& observed);
+void add_file_seen(const Facts& facts, const HostName& host, const std::string& path,
+                   const std::string& content, State& observed);
 
 /// The same of a unit that is wholly kiln's: "not loaded" where systemd still knows an older file.
-std::optional<std::string> add_unit_file_seen(const Facts& facts, const HostName& host,
-                                              const std::string& unit, const std::string& content,
-                                              State& observed);
+void add_unit_file_seen(const Facts& facts, const HostName& host, const std::string& unit,
+                        const std::string& content, State& observed);
 
 /// Why a change asks for a step, one line for each attribute.
 std::vector<std::string> reasons(const Change& change);

@@ -64,9 +64,8 @@ class BgpDaemon : public Resource {
   }
 
   std::optional<State> wanted() const override {
-    State state{
-        {path_, each_line(split(text_, '\n'))}, {"mode", "640 " + daemon_}, {unit_, std::string("active")}};
-    add_enabled(state, unit_);
+    State state{{path_, each_line(split(text_, '\n'))}, {"mode", "640 " + daemon_}};
+    add_unit_wanted(state, unit_);
     if (!password_.empty()) state[kPassword] = kAsReferred;
     return state;
   }
@@ -84,8 +83,7 @@ class BgpDaemon : public Resource {
                      "[cluster] to replace it"};
     }
     State state{{path_, each_line(seen.lines)}, {"mode", seen.file}};
-    if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{unit_})) state[unit_] = unit->active_state;
-    if (auto why = add_enabled_seen(facts, host(), unit_, state)) return Unknown{*why};
+    add_unit_seen(facts, host(), unit_, state);
     if (seen.unread) state["runs with"] = std::string("another configuration");
     // Who lacks the secret plans all else, and is warned.
     if (!password_.empty()) state[kPassword] = kAsReferred;

@@ -87,13 +87,12 @@ class Vrf : public Resource {
   }
 
   std::optional<State> wanted() const override {
-    State state{
-        {"table", std::to_string(look_.table)}, {"rule l3mdev", true}, {kLinksUnit, std::string("active")}};
+    State state{{"table", std::to_string(look_.table)}, {"rule l3mdev", true}};
     for (const BgpLink& link : links_) {
       state[link.veth] = link.mac + ", up in " + kVrf;
       add_veth_addresses(link, link.addresses, state);
     }
-    add_enabled(state, kLinksUnit);
+    add_unit_wanted(state, kLinksUnit);
     add_file_wanted(state, kBgpLinksPath);
     add_file_wanted(state, unit_path(kLinksUnit));
     return state;
@@ -123,11 +122,9 @@ class Vrf : public Resource {
                            (veth->master.empty() ? "no VRF" : veth->master);
         add_veth_addresses(link, veth->addresses, state);
       }
-    if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kLinksUnit}))
-      state[kLinksUnit] = unit->active_state;
-    if (auto why = add_enabled_seen(facts, host(), kLinksUnit, state)) return Unknown{*why};
-    if (auto why = add_file_seen(facts, host(), kBgpLinksPath, script_, state)) return Unknown{*why};
-    if (auto why = add_unit_file_seen(facts, host(), kLinksUnit, unit_, state)) return Unknown{*why};
+    add_unit_seen(facts, host(), kLinksUnit, state);
+    add_file_seen(facts, host(), kBgpLinksPath, script_, state);
+    add_unit_file_seen(facts, host(), kLinksUnit, unit_, state);
     return state;
   }
 

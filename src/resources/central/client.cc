@@ -89,7 +89,8 @@ class Client : public Resource {
   Observation observe(const Facts& facts) const override {
     State state;
     for (const ManagedFile& file : files_) {
-      if (auto why = add_file_seen(facts, host(), file.path, file.content, state)) return Unknown{*why};
+      if (auto why = facts.unknown(host(), FileLook{file.path})) return Unknown{*why};
+      add_file_seen(facts, host(), file.path, file.content, state);
       const auto* seen = facts.seen<FileSeen>(host(), FileLook{file.path});
       if (seen && seen->mode != file.mode) state[file.path] = std::string("other mode");
       if (seen && !is_ours(facts, host(), file.path, cluster_))

@@ -70,10 +70,8 @@ class Firewall : public Resource {
   }
   std::vector<Need> needs() const override { return filter_.needs; }
   std::optional<State> wanted() const override {
-    State state{{kTable, std::string(kLoaded)},
-                {kFirewallUnit, std::string("active")},
-                {kRulesPath, lines_of_rules(rules_)}};
-    add_enabled(state, kFirewallUnit);
+    State state{{kTable, std::string(kLoaded)}, {kRulesPath, lines_of_rules(rules_)}};
+    add_unit_wanted(state, kFirewallUnit);
     add_file_wanted(state, drop_in_path(kNftablesUnit));
     add_file_wanted(state, unit_path(kFirewallUnit));
     return state;
@@ -85,12 +83,9 @@ class Firewall : public Resource {
     if (!rules) return Absent{};
     State state{{kRulesPath, lines_of_rules(rules->content)}};
     for (const std::string& how : firewall_says(facts, host(), "table")) state[kTable] = how;
-    if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kFirewallUnit}))
-      state[kFirewallUnit] = unit->active_state;
-    if (auto why = add_enabled_seen(facts, host(), kFirewallUnit, state)) return Unknown{*why};
-    if (auto why = add_file_seen(facts, host(), drop_in_path(kNftablesUnit), drop_in_, state))
-      return Unknown{*why};
-    if (auto why = add_unit_file_seen(facts, host(), kFirewallUnit, unit_, state)) return Unknown{*why};
+    add_unit_seen(facts, host(), kFirewallUnit, state);
+    add_file_seen(facts, host(), drop_in_path(kNftablesUnit), drop_in_, state);
+    add_unit_file_seen(facts, host(), kFirewallUnit, unit_, state);
     return state;
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {

@@ -70,7 +70,7 @@ class Policy : public Resource {
                      Reason::not_possible};
     if (facts.absent(host(), FileLook{kPolicyPath})) return Absent{};
     State state{{kInForce, std::set<std::string>(lines.begin() + 1, lines.end())}};
-    if (auto why = add_file_seen(facts, host(), kPolicyPath, text_, state)) return Unknown{*why};
+    add_file_seen(facts, host(), kPolicyPath, text_, state);
     return state;
   }
 

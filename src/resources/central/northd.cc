@@ -127,8 +127,7 @@ class Northd : public Resource {
   std::optional<State> wanted() const override {
     State state;
     daemon_.add_wanted(state);
-    add_enabled(state, kCentralUnit);
-    state[kCentralUnit] = std::string("active");
+    add_unit_wanted(state, kCentralUnit);
     if (turn_ == Turn::hold) state = {{kProgram, std::string(kHeld)}};
     if (turn_ == Turn::change) state[kProgram] = "OVN " + release_;
     return state;
@@ -138,9 +137,8 @@ class Northd : public Resource {
   Observation observe(const Facts& facts) const override {
     State state;
     if (auto why = daemon_.add_observed(facts, host(), state)) return Unknown{*why};
-    if (auto why = add_enabled_seen(facts, host(), kCentralUnit, state)) return Unknown{*why};
-    if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kCentralUnit}))
-      state[kCentralUnit] = unit->active_state;
+    if (auto why = facts.unknown(host(), UnitLook{kCentralUnit})) return Unknown{*why};
+    add_unit_seen(facts, host(), kCentralUnit, state);
     if (daemon_.untouched(state)) return Absent{};
     const Report report = report_of(host(), true, facts);
     // While its packages change nobody knows whether the next one that starts can write.
@@ -248,7 +246,8 @@ class UnwantedNorthd : public Resource {
     State state;
     if (const auto* seen = facts.seen<UnitSeen>(host(), UnitLook{kNorthdUnit}))
       state[kNorthdUnit] = seen->active_state;
-    if (auto why = add_enabled_seen(facts, host(), kCentralUnit, state)) return Unknown{*why};
+    if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kCentralUnit}))
+      state[at_boot(kCentralUnit)] = unit->file_state;
     return state;
   }
   Steps steps(const Change& change, const Facts& facts, Random&) const override {

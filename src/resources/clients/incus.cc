@@ -63,7 +63,8 @@ class IncusLinks : public Resource {
                        path + ' ' + path + ".old` on that node, then run `kiln apply` again"};
       state[path] = target;
     }
-    if (auto why = add_file_seen(facts, host(), kIncusMarkPath, mark_, state)) return Unknown{*why};
+    if (auto why = facts.unknown(host(), FileLook{kIncusMarkPath})) return Unknown{*why};
+    add_file_seen(facts, host(), kIncusMarkPath, mark_, state);
     return state.empty() ? Observation(Absent{}) : Observation(state);
   }
 

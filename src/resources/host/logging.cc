@@ -152,7 +152,7 @@ class Logging : public Resource {
     const auto* file = facts.seen<FileSeen>(host(), FileLook{path_});
     const std::string drop_in_path = logging_path(daemon_.unit);
     State state;
-    if (auto why = add_file_seen(facts, host(), drop_in_path, drop_in_, state)) return Unknown{*why};
+    add_file_seen(facts, host(), drop_in_path, drop_in_, state);
     if (!file && state.empty()) return Absent{};
     const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{std::string(daemon_.unit)});
     if (unit && unit->needs_reload && state.contains(drop_in_path))

@@ -78,8 +78,7 @@ class Packages : public Resource {
           seen && seen->file_state == "masked-runtime")
         held.insert(unit);
     state["units held by an installation"] = held;
-    for (const auto& [path, content] : conditions_)
-      if (auto why = add_file_seen(facts, host(), path, content, state)) return Unknown{*why};
+    for (const auto& [path, content] : conditions_) add_file_seen(facts, host(), path, content, state);
     if (!any) return Absent{};
     return state;
   }

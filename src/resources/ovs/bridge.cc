@@ -66,8 +66,7 @@ class Bridge : public Resource {
     if (spec_.mtu) state["mtu"] = std::int64_t{*spec_.mtu};
     if (!needs_unit()) return state;
     if (!spec_.address.empty()) state["address"] = spec_.address;
-    state[unit()] = std::string("active");
-    add_enabled(state, unit());
+    add_unit_wanted(state, unit());
     add_file_wanted(state, unit_path(unit()));
     return state;
   }
@@ -109,10 +108,8 @@ class Bridge : public Resource {
     }
     if (needs_unit() || unit_file(facts)) {
       if (const std::string address = address_seen(facts); !address.empty()) state["address"] = address;
-      if (const auto* seen = facts.seen<UnitSeen>(host(), UnitLook{unit()}))
-        state[unit()] = seen->active_state;
-      if (auto why = add_enabled_seen(facts, host(), unit(), state)) return Unknown{*why};
-      if (auto why = add_unit_file_seen(facts, host(), unit(), kept_text(facts), state)) return Unknown{*why};
+      add_unit_seen(facts, host(), unit(), state);
+      add_unit_file_seen(facts, host(), unit(), kept_text(facts), state);
     }
     return state.empty() ? Observation(Absent{}) : Observation(state);
   }

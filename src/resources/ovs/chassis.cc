@@ -120,8 +120,7 @@ class Chassis : public Resource {
   std::optional<State> wanted() const override {
     State state;
     daemon_.add_wanted(state);
-    add_enabled(state, kHostUnit);
-    state[kHostUnit] = std::string("active");
+    add_unit_wanted(state, kHostUnit);
     for (const auto& [key, value] : keys_) state[kKeyPrefix + key] = compared(value);
     if (card_) state[kCard] = *card_;
     if (!new_hostname_.empty()) state[kRegisteredHostname] = new_hostname_;
@@ -134,11 +133,10 @@ class Chassis : public Resource {
   Observation observe(const Facts& facts) const override {
     State state;
     if (auto why = daemon_.add_observed(facts, host(), state)) return Unknown{*why};
-    if (auto why = add_enabled_seen(facts, host(), kHostUnit, state)) return Unknown{*why};
+    if (auto why = facts.unknown(host(), UnitLook{kHostUnit})) return Unknown{*why};
     if (auto why = facts.unknown(host(), open_vswitch_look())) return Unknown{*why};
     if (auto why = facts.unknown(host(), CardLook{})) return Unknown{*why};
-    if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kHostUnit}))
-      state[kHostUnit] = unit->active_state;
+    add_unit_seen(facts, host(), kHostUnit, state);
     if (auto why = facts.unknown(host(), FileLook{own_.ca_cert}); why && !own_.ca_cert.empty())
       return Unknown{*why};
     if (!daemon_.drained && runs_with_own_files(facts)) state[daemon_.arguments_path()] = daemon_.arguments;

@@ -32,9 +32,8 @@ class OpenVswitch : public Resource {
   std::optional<State> wanted() const override {
     State state;
     add_file_wanted(state, kSwitchMarkPath);
-    add_enabled(state, kOpenVswitchUnit);
-    for (const char* unit : {kOpenVswitchUnit, kSwitchServerUnit, kSwitchUnit})
-      state[unit] = std::string("active");
+    add_unit_wanted(state, kOpenVswitchUnit);
+    for (const char* unit : {kSwitchServerUnit, kSwitchUnit}) state[unit] = std::string("active");
     // ovs-ctl rewrites external_ids:system-id from this file at every start (ovs-ctl(8), --system-id=random).
     state[kSystemIdPath] = system_id_;
     return state;
@@ -46,12 +45,12 @@ class OpenVswitch : public Resource {
   Observation observe(const Facts& facts) const override {
     if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     State state;
-    if (auto why = add_enabled_seen(facts, host(), kOpenVswitchUnit, state)) return Unknown{*why};
-    for (const char* unit : {kOpenVswitchUnit, kSwitchServerUnit, kSwitchUnit})
+    add_unit_seen(facts, host(), kOpenVswitchUnit, state);
+    for (const char* unit : {kSwitchServerUnit, kSwitchUnit})
       if (const auto* seen = facts.seen<UnitSeen>(host(), UnitLook{unit})) state[unit] = seen->active_state;
     const auto* file = facts.seen<FileSeen>(host(), FileLook{kSystemIdPath});
     if (file) state[kSystemIdPath] = std::string(trim(file->content));
-    if (auto why = add_file_seen(facts, host(), kSwitchMarkPath, mark_, state)) return Unknown{*why};
+    add_file_seen(facts, host(), kSwitchMarkPath, mark_, state);
     return state.empty() ? Observation(Absent{}) : Observation(state);
   }
 
@@ -107,9 +106,9 @@ class UnwantedOpenVswitch : public Resource {
           return Foreign{"bridge " + column(row, "name").as_string().value_or("") + " on " + host() +
                          " is not managed by kiln, so Open vSwitch keeps running"};
     State state;
-    for (const char* unit : {kOpenVswitchUnit, kSwitchServerUnit, kSwitchUnit})
+    for (const char* unit : {kSwitchServerUnit, kSwitchUnit})
       if (const auto* seen = facts.seen<UnitSeen>(host(), UnitLook{unit})) state[unit] = seen->active_state;
-    if (auto why = add_enabled_seen(facts, host(), kOpenVswitchUnit, state)) return Unknown{*why};
+    add_unit_seen(facts, host(), kOpenVswitchUnit, state);
     state[kSwitchMarkPath] = std::string("current");
     return state;
   }

@@ -67,7 +67,8 @@ class UnwantedChassis : public Resource {
     if (facts.absent(host(), FileLook{controller_environment_path()}) && state.empty()) return Absent{};
     if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kControllerUnit}))
       state[kControllerUnit] = unit->active_state;
-    if (auto why = add_enabled_seen(facts, host(), kHostUnit, state)) return Unknown{*why};
+    if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kHostUnit}))
+      state[at_boot(kHostUnit)] = unit->file_state;
     return state;
   }
 

@@ -136,8 +136,7 @@ class Workload : public Resource {
     if (spec().dhcp) state["dhcp"] = true;
     if (const std::string address = spec().dhcp ? lease_ : join(spec().ips(), ", "); !address.empty())
       state["address"] = address;
-    state[unit()] = std::string("active");
-    add_enabled(state, unit());
+    add_unit_wanted(state, unit());
     add_file_wanted(state, unit_path(unit()));
     return state;
   }
@@ -148,7 +147,9 @@ class Workload : public Resource {
       if (auto why = facts.unknown(host(), probe.look); why && probe.host != kCluster) return Unknown{*why};
     if (switch_stopped_) return Unknown{"its port cannot be inspected until Open vSwitch runs on " + host()};
     State state;
-    if (auto why = add_unit_seen(facts, state)) return Unknown{*why};
+    add_unit_seen(facts, host(), unit(), state);
+    add_unit_file_seen(facts, host(), unit(), unit_.text(), state);
+    if (settings_seen(facts).dhcp) state["dhcp"] = true;
     // A namespace that no unit of kiln's has created is unmanaged.
     if (!state.empty() || own_row(facts, ports_look()) || adopts_) add_namespace(facts, state);
     if (is_left_to_guest(facts))
@@ -291,13 +292,6 @@ class Workload : public Resource {
             port_ + " may be up, and " + other.name +
             " did not report whether the port is bound there: two hosts would compete for the port"};
     return Absent{};
-  }
-
-  std::optional<std::string> add_unit_seen(const Facts& facts, State& state) const {
-    if (const auto* seen = facts.seen<UnitSeen>(host(), UnitLook{unit()})) state[unit()] = seen->active_state;
-    if (auto why = add_enabled_seen(facts, host(), unit(), state)) return why;
-    if (settings_seen(facts).dhcp) state["dhcp"] = true;
-    return add_unit_file_seen(facts, host(), unit(), unit_.text(), state);
   }
 
   void add_interface(const Facts& facts, State& state) const {

@@ -153,8 +153,8 @@ class PodmanResource : public Resource {
   }
 
   std::optional<State> wanted() const override {
-    State state{{kSweepUnit, std::string("active")}};
-    add_enabled(state, kSweepUnit);
+    State state;
+    add_unit_wanted(state, kSweepUnit);
     add_file_wanted(state, kPluginProgramAttribute);
     for (const auto& [path, text] : texts_) add_file_wanted(state, path);
     for (const std::string& network : networks_) add_file_wanted(state, podman_ports_path(network));
@@ -181,11 +181,9 @@ class PodmanResource : public Resource {
         state[path] =
             std::string(current.contains(path) && current.at(path) == digest ? "current" : "differs");
     state[kPluginProgramAttribute] = std::string(program_actions(facts).empty() ? "current" : "differs");
-    if (auto why = add_enabled_seen(facts, host(), kSweepUnit, state)) return Unknown{*why};
-    if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kSweepUnit})) {
-      state[kSweepUnit] = unit->active_state;
-      if (unit->needs_reload) state[unit_path(kSweepUnit)] = std::string("not loaded");
-    }
+    add_unit_seen(facts, host(), kSweepUnit, state);
+    if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kSweepUnit}); unit && unit->needs_reload)
+      state[unit_path(kSweepUnit)] = std::string("not loaded");
     return state;
   }
 

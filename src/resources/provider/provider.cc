@@ -73,8 +73,8 @@ class ProviderResource : public Resource {
   std::vector<Need> needs() const override { return needs_; }
 
   std::optional<State> wanted() const override {
-    State state{{kProviderUnit, std::string("active")}, {kProcessAttribute, std::string("answers")}};
-    add_enabled(state, kProviderUnit);
+    State state{{kProcessAttribute, std::string("answers")}};
+    add_unit_wanted(state, kProviderUnit);
     add_file_wanted(state, kProgramAttribute);
     for (const auto& [path, text] : texts_) add_file_wanted(state, path);
     for (const auto& [path, secret] : secrets_) add_file_wanted(state, path);
@@ -93,9 +93,7 @@ class ProviderResource : public Resource {
     const ProviderSeen seen = seen_in(facts);
     if (!seen.digests.contains(provider_configuration_path())) return Absent{};
     State state;
-    if (auto why = add_enabled_seen(facts, host(), kProviderUnit, state)) return Unknown{*why};
-    if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kProviderUnit}))
-      state[kProviderUnit] = unit->active_state;
+    add_unit_seen(facts, host(), kProviderUnit, state);
     state[kProcessAttribute] = std::string(!seen.answers()  ? "does not answer"
                                            : seen.is_loaded ? "answers"
                                                             : "runs with older files");

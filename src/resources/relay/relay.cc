@@ -63,10 +63,8 @@ class RelayResource : public Resource {
   std::vector<Need> needs() const override { return needs_; }
 
   std::optional<State> wanted() const override {
-    State state{{kRelayUnit, std::string("active")},
-                {kRelayProcess, std::string(kRelayServes)},
-                {kRelaySource, source_}};
-    add_enabled(state, kRelayUnit);
+    State state{{kRelayProcess, std::string(kRelayServes)}, {kRelaySource, source_}};
+    add_unit_wanted(state, kRelayUnit);
     add_file_wanted(state, unit_path(kRelayUnit));
     return state;
   }
@@ -75,12 +73,10 @@ class RelayResource : public Resource {
     if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     if (facts.absent(host(), relay_unit_look())) return Absent{};
     State state;
-    if (auto why = add_unit_file_seen(facts, host(), kRelayUnit, unit_.text, state)) return Unknown{*why};
-    if (auto why = add_enabled_seen(facts, host(), kRelayUnit, state)) return Unknown{*why};
+    add_unit_file_seen(facts, host(), kRelayUnit, unit_.text, state);
+    add_unit_seen(facts, host(), kRelayUnit, state);
     const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kRelayUnit});
-    if (unit == nullptr) return state;
-    state[kRelayUnit] = unit->active_state;
-    if (unit->command_line.empty()) return state;
+    if (unit == nullptr || unit->command_line.empty()) return state;
     for (const std::string& argument : unit->command_line)
       if (argument.starts_with(kRelaySourcePrefix))
         state[kRelaySource] = elements_of(argument.substr(std::string_view(kRelaySourcePrefix).size()));
