@@ -11,6 +11,7 @@
 #include "resources/ids.h"
 #include "resources/kinds.h"
 #include "resources/paths.h"
+#include "resources/removal.h"
 #include "resources/shell.h"
 #include "resources/steps.h"
 
@@ -162,45 +163,29 @@ class Vrf : public Resource {
   std::string script_;
 };
 
-class UnwantedVrf : public Resource {
- public:
-  explicit UnwantedVrf(const NodeSpec& node) : Resource(vrf_id(node.name), node.name, node.places.self) {}
-
-  std::vector<Probe> probes() const override { return {{host(), FileLook{kBgpLinksPath}}}; }
-  std::optional<State> wanted() const override { return std::nullopt; }
-  Observation observe(const Facts&) const override { return State{{"vrf", std::string(kVrf)}}; }
-
-  std::vector<Need> needs() const override {
-    std::vector<Need> needs{{bgp_ports_id(host()), "the veths are removed from Open vSwitch first"},
-                            {{catalog::logical_router().name, bgp_router(host())},
-                             "the router must stop writing to the VRF's table first",
-                             true}};
-    for (const char* daemon : kBgpDaemons)
-      needs.push_back({bgp_daemon_id(host(), daemon), "the BGP daemon closes its sessions first"});
-    return needs;
-  }
-
-  /// The unit's last run takes the links away. The script goes last: by it a run that was killed is found.
-  Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "remove", "delete the BGP VRF and its veths");
-    step.actions = {
-        UnitAction{kLinksUnit, UnitVerb::disable},
-        UnitAction{kLinksUnit, UnitVerb::stop},
-        WriteFile{
-            unit_path(kLinksUnit),
-            fmt::format("[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh {} links_down\n",
-                        kBgpLinksPath),
-            0644},
-        DaemonReload{},
-        UnitAction{kLinksUnit, UnitVerb::start},
-        UnitAction{kLinksUnit, UnitVerb::stop},
-        RemoveFile{unit_path(kLinksUnit)},
-        DaemonReload{},
-        RemoveFile{kBgpLinksPath}};
-    step.risk = Risk::data_plane;
-    return only(std::move(step));
-  }
-};
+/// The unit's last run takes the links away. The script goes last: by it a run that was killed is found.
+Removal unwanted_vrf(const NodeSpec& node) {
+  std::vector<Need> needs{{bgp_ports_id(node.name), "the veths are removed from Open vSwitch first"},
+                          {{catalog::logical_router().name, bgp_router(node.name)},
+                           "the router must stop writing to the VRF's table first",
+                           true}};
+  for (const char* daemon : kBgpDaemons)
+    needs.push_back({bgp_daemon_id(node.name, daemon), "the BGP daemon closes its sessions first"});
+  const std::string last_unit = fmt::format(
+      "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh {} links_down\n", kBgpLinksPath);
+  return {.id = vrf_id(node.name),
+          .host = node.name,
+          .span = node.places.self,
+          .probes = {{node.name, FileLook{kBgpLinksPath}}},
+          .seen = {{"vrf", std::string(kVrf)}},
+          .needs = std::move(needs),
+          .title = "delete the BGP VRF and its veths",
+          .actions = {UnitAction{kLinksUnit, UnitVerb::disable}, UnitAction{kLinksUnit, UnitVerb::stop},
+                      WriteFile{unit_path(kLinksUnit), last_unit, 0644}, DaemonReload{},
+                      UnitAction{kLinksUnit, UnitVerb::start}, UnitAction{kLinksUnit, UnitVerb::stop},
+                      RemoveFile{unit_path(kLinksUnit)}, DaemonReload{}, RemoveFile{kBgpLinksPath}},
+          .risk = Risk::data_plane};
+}
 
 }  // namespace
 
@@ -221,7 +206,7 @@ void make_vrfs(const Context& context, Resources& resources) {
     if (node->bgp.is_on())
       resources.push_back(std::make_unique<Vrf>(context, *node));
     else if (context.facts.seen(node->name, FileLook{kBgpLinksPath}))
-      resources.push_back(std::make_unique<UnwantedVrf>(*node));
+      resources.push_back(make_removal(unwanted_vrf(*node)));
 }
 
 }  // namespace kiln::resources

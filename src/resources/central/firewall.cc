@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "resources/central/central.h"
 #include "resources/kinds.h"
+#include "resources/removal.h"
 #include "resources/services.h"
 #include "resources/steps.h"
 
@@ -121,30 +122,18 @@ class Firewall : public Resource {
 };
 
 /// Its rules go last: by them a run that was killed is found.
-class UnwantedFirewall : public Resource {
- public:
-  UnwantedFirewall(const NodeSpec& node, std::vector<Need> needs)
-      : Resource(firewall_id(node.name), node.name, node.places.self), needs_(std::move(needs)) {}
-  std::vector<Probe> probes() const override { return marks_of_firewall(host()); }
-  std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override { return needs_; }
-
-  Observation observe(const Facts&) const override { return State{{kRulesPath, std::string("there")}}; }
-  Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "remove", "delete kiln's nftables table");
-    step.actions = {UnitAction{kFirewallUnit, UnitVerb::disable},
-                    UnitAction{kFirewallUnit, UnitVerb::stop},
-                    RemoveFile{unit_path(kFirewallUnit)},
-                    RemoveFile{drop_in_path(kNftablesUnit)},
-                    DaemonReload{},
-                    RemoveFile{"/run/kiln-firewall"},
-                    RemoveFile{kRulesPath}};
-    return only(std::move(step));
-  }
-
- private:
-  std::vector<Need> needs_;
-};
+Removal unwanted_firewall(const NodeSpec& node, std::vector<Need> needs) {
+  return {.id = firewall_id(node.name),
+          .host = node.name,
+          .span = node.places.self,
+          .probes = marks_of_firewall(node.name),
+          .seen = {{kRulesPath, std::string("there")}},
+          .needs = std::move(needs),
+          .title = "delete kiln's nftables table",
+          .actions = {UnitAction{kFirewallUnit, UnitVerb::disable}, UnitAction{kFirewallUnit, UnitVerb::stop},
+                      RemoveFile{unit_path(kFirewallUnit)}, RemoveFile{drop_in_path(kNftablesUnit)},
+                      DaemonReload{}, RemoveFile{"/run/kiln-firewall"}, RemoveFile{kRulesPath}}};
+}
 
 /// A kind of firewall.
 struct Backend {
@@ -224,7 +213,7 @@ void make_filters(const Context& context, const Backend& backend, Resources& res
     if (backend.path == std::string_view(kPolicyPath))
       resources.push_back(make_policy(context, *node, std::move(filter)));
     else if (filter.admitted.empty())
-      resources.push_back(std::make_unique<UnwantedFirewall>(*node, std::move(filter.needs)));
+      resources.push_back(make_removal(unwanted_firewall(*node, std::move(filter.needs))));
     else
       resources.push_back(std::make_unique<Firewall>(context, *node, std::move(filter)));
   }

@@ -3,6 +3,7 @@
 #include "resources/central/central.h"
 #include "resources/central/trace.h"
 #include "resources/kinds.h"
+#include "resources/removal.h"
 #include "resources/steps.h"
 
 // Kind `reach/<node>`: before the first member of a database is made, every central tries the ports of the
@@ -110,24 +111,16 @@ class Reach : public Resource {
 };
 
 /// A run that was killed, or one that found a port closed, has left its listener.
-class UnwantedReach : public Resource {
- public:
-  explicit UnwantedReach(const NodeSpec& node)
-      : Resource(reach_id(node.name), node.name, node.places.at("address")) {}
-  std::vector<Probe> probes() const override { return {{host(), FileLook{unit_path(kReachUnit)}}}; }
-  std::optional<State> wanted() const override { return std::nullopt; }
-  Observation observe(const Facts& facts) const override {
-    const FileLook look{unit_path(kReachUnit)};
-    if (auto why = facts.unknown(host(), look)) return Unknown{*why};
-    if (!facts.seen<FileSeen>(host(), look)) return Absent{};
-    return State{{look.path, std::string("there")}};
-  }
-  Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, kClose, "stop the test listener");
-    step.actions = close_actions();
-    return only(std::move(step));
-  }
-};
+Removal unwanted_reach(const NodeSpec& node) {
+  return {.id = reach_id(node.name),
+          .host = node.name,
+          .span = node.places.at("address"),
+          .probes = marks_of_reach(node.name),
+          .seen = {{unit_path(kReachUnit), std::string("there")}},
+          .step = kClose,
+          .title = "stop the test listener",
+          .actions = close_actions()};
+}
 
 /// Nobody has a member of it, and this plan may make the first.
 bool is_to_come(const Context& context, Database database) {
@@ -157,7 +150,7 @@ void make_reach(const Context& context, Resources& resources) {
     if (tried && std::ranges::find(centrals, node) != centrals.end())
       resources.push_back(std::make_unique<Reach>(context, *node, centrals));
     else if (context.facts.seen(node->name, FileLook{unit_path(kReachUnit)}))
-      resources.push_back(std::make_unique<UnwantedReach>(*node));
+      resources.push_back(make_removal(unwanted_reach(*node)));
 }
 
 }  // namespace kiln::resources

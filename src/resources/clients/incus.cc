@@ -14,6 +14,7 @@
 
 #include "resources/kinds.h"
 #include "resources/paths.h"
+#include "resources/removal.h"
 #include "resources/steps.h"
 
 // Kind `incus/<node>`: links from the paths at which Incus reads its TLS files to those of its client. The
@@ -82,24 +83,19 @@ class IncusLinks : public Resource {
   std::string mark_;
 };
 
-class UnwantedIncusLinks : public Resource {
- public:
-  explicit UnwantedIncusLinks(const NodeSpec& node)
-      : Resource(incus_id(node.name), node.name, node.places.self) {}
-  std::vector<Probe> probes() const override { return marks_of_incus(host()); }
-  std::optional<State> wanted() const override { return std::nullopt; }
-  Observation observe(const Facts& /*facts*/) const override {
-    return State{{kIncusMarkPath, std::string("current")}};
-  }
-
-  Steps steps(const Change& change, const Facts& /*facts*/, Random& /*random*/) const override {
-    Step step = make_step(change, "remove", "delete the links to the TLS files of Incus");
-    for (const auto& [path, target] : incus_links("")) step.actions.emplace_back(LinkFile{path, ""});
-    step.actions.emplace_back(RemoveFile{kIncusMarkPath});
-    step.risk = Risk::control_plane;
-    return only(std::move(step));
-  }
-};
+Removal unwanted_incus_links(const NodeSpec& node) {
+  std::vector<Action> actions;
+  for (const auto& [path, target] : incus_links("")) actions.emplace_back(LinkFile{path, ""});
+  actions.emplace_back(RemoveFile{kIncusMarkPath});
+  return {.id = incus_id(node.name),
+          .host = node.name,
+          .span = node.places.self,
+          .probes = marks_of_incus(node.name),
+          .seen = {{kIncusMarkPath, std::string("current")}},
+          .title = "delete the links to the TLS files of Incus",
+          .actions = std::move(actions),
+          .risk = Risk::control_plane};
+}
 
 }  // namespace
 
@@ -134,7 +130,7 @@ void make_incus_links(const Context& context, Resources& resources) {
     if (incus != nullptr)
       resources.push_back(std::make_unique<IncusLinks>(context, node->name, *incus));
     else if (context.facts.seen(node->name, FileLook{kIncusMarkPath}))
-      resources.push_back(std::make_unique<UnwantedIncusLinks>(*node));
+      resources.push_back(make_removal(unwanted_incus_links(*node)));
   }
 }
 

@@ -22,6 +22,7 @@
 #include "resources/paths.h"
 #include "resources/relay/relay.h"
 #include "resources/relay/remotes.h"
+#include "resources/removal.h"
 #include "resources/steps.h"
 
 // Kind `client-service/<node>/<client>`: the units of a client have loaded its current certificate, trusted
@@ -171,28 +172,16 @@ class ClientService : public Resource {
   bool sets_option_;
 };
 
-class UnwantedClientService : public Resource {
- public:
-  UnwantedClientService(const HostName& node, const ClientSpec& client)
-      : Resource(client_service_id(node, client.name), node, client.places.self),
-        record_(loaded_look(client.name)) {}
-  std::vector<Probe> probes() const override { return {{host(), record_}}; }
-  std::optional<State> wanted() const override { return std::nullopt; }
-
-  Observation observe(const Facts& facts) const override {
-    if (auto why = facts.unknown(host(), record_)) return Unknown{*why};
-    if (facts.absent(host(), record_)) return Absent{};
-    return State{{record_.path, std::string("current")}};
-  }
-  Steps steps(const Change& change, const Facts& /*facts*/, Random& /*random*/) const override {
-    Step step = make_step(change, "remove", "delete the record of the client's restarts");
-    step.actions.emplace_back(RemoveFile{record_.path});
-    return only(std::move(step));
-  }
-
- private:
-  FileLook record_;
-};
+Removal unwanted_client_service(const HostName& node, const ClientSpec& client) {
+  const FileLook record = loaded_look(client.name);
+  return {.id = client_service_id(node, client.name),
+          .host = node,
+          .span = client.places.self,
+          .probes = {{node, record}},
+          .seen = {{record.path, std::string("current")}},
+          .title = "delete the record of the client's restarts",
+          .actions = {RemoveFile{record.path}}};
+}
 
 /// A restarted client makes new connections, so the servers must be ready for them. Incus trusts only the
 /// first CA of its file, which during a rotation is the new one.
@@ -295,7 +284,7 @@ void make_client_services(const Context& context, Resources& resources) {
     HostName earlier;
     for (const NodeSpec* node : nodes) {
       if (units_of_client(client).empty()) {
-        resources.push_back(std::make_unique<UnwantedClientService>(node->name, client));
+        resources.push_back(make_removal(unwanted_client_service(node->name, client)));
         continue;
       }
       std::vector<Need> needs = needs_on_node(client, nodes, node->name, earlier);

@@ -14,6 +14,7 @@
 #include "resources/paths.h"
 #include "resources/podman/podman.h"
 #include "resources/provider/provider.h"
+#include "resources/removal.h"
 #include "resources/steps.h"
 
 // Kind `mark/<node>`: the file that says of which deployment a host is.
@@ -89,29 +90,21 @@ class Mark : public Resource {
 };
 
 /// Of a node that is to leave: until nothing else is left it says whose host that is.
-class UnwantedMark : public Resource {
- public:
-  explicit UnwantedMark(const NodeSpec& node)
-      : Resource(mark_id(node.name), node.name, place_of_services(node)) {}
-
-  std::vector<Probe> probes() const override { return {{host(), FileLook{kMarkPath}}}; }
-  std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override {
-    const std::string reason = "the host's ownership mark is removed last";
-    return {{trust_id(host()), reason},  {packages_id(host()), reason},      {openvswitch_id(host()), reason},
-            {podman_id(host()), reason}, {provider_user_id(host()), reason}, {vrf_id(host()), reason}};
-  }
-  Observation observe(const Facts& facts) const override {
-    if (auto why = facts.unknown(host(), FileLook{kMarkPath})) return Unknown{*why};
-    const FileSeen* file = mark_on(host(), facts);
-    return file ? Observation(State{{kMarkAttribute, id_in(file)}}) : Observation(Absent{});
-  }
-  Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "remove", "remove the host's ownership mark");
-    step.actions = {RemoveFile{kAppliedPath}, RemoveFile{kMarkPath}};
-    return only(std::move(step));
-  }
-};
+Removal unwanted_mark(const NodeSpec& node, const FileSeen* file) {
+  const HostName& host = node.name;
+  const std::string reason = "the host's ownership mark is removed last";
+  std::vector<Need> needs{{trust_id(host), reason},         {packages_id(host), reason},
+                          {openvswitch_id(host), reason},   {podman_id(host), reason},
+                          {provider_user_id(host), reason}, {vrf_id(host), reason}};
+  return {.id = mark_id(host),
+          .host = host,
+          .span = place_of_services(node),
+          .probes = {{host, FileLook{kMarkPath}}},
+          .seen = {{kMarkAttribute, id_in(file)}},
+          .needs = std::move(needs),
+          .title = "remove the host's ownership mark",
+          .actions = {RemoveFile{kAppliedPath}, RemoveFile{kMarkPath}}};
+}
 
 }  // namespace
 
@@ -168,7 +161,7 @@ void make_marks(const Context& context, Resources& resources) {
       resources.push_back(std::make_unique<Mark>(context, *node));
     const FileSeen* file = mark_on(node->name, context.facts);
     if (!node->stays() && cluster_of(file) == context.desired.cluster.name)
-      resources.push_back(std::make_unique<UnwantedMark>(*node));
+      resources.push_back(make_removal(unwanted_mark(*node, file)));
   }
 }
 

@@ -6,6 +6,7 @@
 #include "resources/host/apt.h"
 #include "resources/kinds.h"
 #include "resources/paths.h"
+#include "resources/removal.h"
 #include "resources/steps.h"
 
 // Kind `package-files/<node>`: Debian packages that kiln brings, for hosts that reach no archive. Their apt
@@ -78,26 +79,19 @@ class PackageFiles : public Resource {
 };
 
 /// The file brings none any more. What was installed stays.
-class UnwantedPackageFiles : public Resource {
- public:
-  explicit UnwantedPackageFiles(const NodeSpec& node)
-      : Resource(package_files_id(node.name), node.name, node.places.self) {}
-  std::vector<Probe> probes() const override { return marks_of_package_files(host()); }
-  std::optional<State> wanted() const override { return std::nullopt; }
-  Observation observe(const Facts& facts) const override {
-    if (auto why = facts.unknown(host(), FileLook{kSourcesPath})) return Unknown{*why};
-    State state = packages_there(facts, host());
-    return state.empty() ? Observation(Absent{}) : Observation(std::move(state));
-  }
-  Steps steps(const Change& change, const Facts& facts, Random&) const override {
-    Step step = make_step(change, "remove", "delete the copied package files");
-    for (const auto& [package, sha256] : packages_there(facts, host()))
-      step.actions.push_back(RemoveFile{path_of(package)});
-    for (const char* index : {"Packages", "Release"}) step.actions.push_back(RemoveFile{path_of(index)});
-    step.actions.push_back(RemoveFile{kSourcesPath});
-    return only(std::move(step));
-  }
-};
+Removal unwanted_package_files(const NodeSpec& node, State packages) {
+  std::vector<Action> actions;
+  for (const auto& [package, sha256] : packages) actions.push_back(RemoveFile{path_of(package)});
+  for (const char* index : {"Packages", "Release"}) actions.push_back(RemoveFile{path_of(index)});
+  actions.push_back(RemoveFile{kSourcesPath});
+  return {.id = package_files_id(node.name),
+          .host = node.name,
+          .span = node.places.self,
+          .probes = marks_of_package_files(node.name),
+          .seen = std::move(packages),
+          .title = "delete the copied package files",
+          .actions = std::move(actions)};
+}
 
 }  // namespace
 
@@ -109,8 +103,8 @@ void make_package_files(const Context& context, Resources& resources) {
   for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
     if (node->stays() && !context.desired.packages.brought.empty())
       resources.push_back(std::make_unique<PackageFiles>(context, *node));
-    else if (!packages_there(context.facts, node->name).empty())
-      resources.push_back(std::make_unique<UnwantedPackageFiles>(*node));
+    else if (State there = packages_there(context.facts, node->name); !there.empty())
+      resources.push_back(make_removal(unwanted_package_files(*node, std::move(there))));
   }
 }
 

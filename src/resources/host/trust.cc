@@ -10,6 +10,7 @@
 #include "resources/host/tls_checks.h"
 #include "resources/kinds.h"
 #include "resources/paths.h"
+#include "resources/removal.h"
 #include "resources/steps.h"
 
 // Kinds `authority/<cluster>` (on the controller) and `trust/<node>`: what every daemon of OVN trusts.
@@ -197,34 +198,21 @@ class Trust : public Resource {
 };
 
 /// Of a node that is to leave, as the last thing there. One that does not answer is put off by this.
-class UnwantedTrust : public Resource {
- public:
-  UnwantedTrust(const NodeSpec& node, const Facts& facts)
-      : Resource(trust_id(node.name), node.name, place_of_services(node)),
-        clients_(clients_seen_on(facts, node.name)) {}
-  std::vector<Probe> probes() const override { return {{host(), FileLook{kTrustPath}}}; }
-  std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override {
-    std::vector<Need> needs;
-    for (const auto& holders : {daemons_with_certificate(), clients_})
-      for (const std::string& daemon : holders)
-        needs.push_back({certificate_id(host(), daemon), "the trusted CA is removed after the certificates"});
-    return needs;
-  }
-  Observation observe(const Facts& facts) const override {
-    if (auto why = facts.unknown(host(), FileLook{kTrustPath})) return Unknown{*why};
-    if (facts.absent(host(), FileLook{kTrustPath})) return Absent{};
-    return State{{"trusted authority", std::string("one")}};
-  }
-  Steps steps(const Change& change, const Facts&, Random&) const override {
-    Step step = make_step(change, "remove", "remove the trusted CA");
-    step.actions = {RemoveFile{kNorthboundTrustPath}, RemoveFile{kTrustPath}};
-    return only(std::move(step));
-  }
-
- private:
-  std::vector<std::string> clients_;
-};
+Removal unwanted_trust(const NodeSpec& node, const Facts& facts) {
+  std::vector<Need> needs;
+  for (const auto& holders : {daemons_with_certificate(), clients_seen_on(facts, node.name)})
+    for (const std::string& daemon : holders)
+      needs.push_back(
+          {certificate_id(node.name, daemon), "the trusted CA is removed after the certificates"});
+  return {.id = trust_id(node.name),
+          .host = node.name,
+          .span = place_of_services(node),
+          .probes = {{node.name, FileLook{kTrustPath}}},
+          .seen = {{"trusted authority", std::string("one")}},
+          .needs = std::move(needs),
+          .title = "remove the trusted CA",
+          .actions = {RemoveFile{kNorthboundTrustPath}, RemoveFile{kTrustPath}}};
+}
 
 }  // namespace
 
@@ -241,7 +229,7 @@ void make_trust(const Context& context, Resources& resources) {
     if (node->stays())
       all.push_back(resources.emplace_back(std::make_unique<Trust>(context, *node)).get());
     else if (!context.facts.absent(node->name, FileLook{kTrustPath}))
-      resources.push_back(std::make_unique<UnwantedTrust>(*node, context.facts));
+      resources.push_back(make_removal(unwanted_trust(*node, context.facts)));
   std::erase_if(
       all, [&](const Resource* one) { return is_left_behind(context.input, context.facts, one->host()); });
   if (authority_in(context)->is_new_to_some())

@@ -29,6 +29,7 @@
 #include "resources/ids.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
+#include "resources/removal.h"
 #include "resources/resource.h"
 #include "resources/rows/owned.h"
 #include "resources/steps.h"
@@ -55,31 +56,20 @@ ovsdb::Mutate end_move(const Uuid& row, const std::string& workload, bool keeps_
 }
 
 /// The request would keep the port from being bound on any other chassis.
-class AbandonedMove : public Resource {
- public:
-  AbandonedMove(const Context& context, const std::string& workload, ovsdb::Transaction transaction)
-      : Resource(unwanted_workload_id(workload, kCluster), kCluster, {}),
-        transaction_(std::move(transaction)) {
-    const std::string reason = "two hosts with the same iface-id would compete for the port";
-    for (const auto& [name, node] : context.desired.nodes)
-      needs_.push_back({unwanted_workload_id(workload, name), reason});
-  }
-  std::vector<Probe> probes() const override { return {{kCluster, switch_ports_look()}}; }
-  std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override { return needs_; }
-  Observation observe(const Facts& /*facts*/) const override {
-    return State{{"move", std::string("unfinished")}};
-  }
-  Steps steps(const Change& change, const Facts& /*facts*/, Random& /*random*/) const override {
-    Step step = make_step(change, kFinishStep, "delete the requested-chassis of an unfinished move");
-    step.actions.emplace_back(Transact{Database::northbound, transaction_});
-    return only(std::move(step));
-  }
-
- private:
-  ovsdb::Transaction transaction_;
-  std::vector<Need> needs_;
-};
+Removal abandoned_move(const Context& context, const std::string& workload, ovsdb::Transaction transaction) {
+  const std::string reason = "two hosts with the same iface-id would compete for the port";
+  std::vector<Need> needs;
+  for (const auto& [name, node] : context.desired.nodes)
+    needs.push_back({unwanted_workload_id(workload, name), reason});
+  return {.id = unwanted_workload_id(workload, kCluster),
+          .host = kCluster,
+          .probes = {{kCluster, switch_ports_look()}},
+          .seen = {{"move", std::string("unfinished")}},
+          .needs = std::move(needs),
+          .step = kFinishStep,
+          .title = "delete the requested-chassis of an unfinished move",
+          .actions = {Transact{Database::northbound, std::move(transaction)}}};
+}
 
 }  // namespace
 
@@ -172,7 +162,7 @@ void make_abandoned_moves(const Context& context, Resources& resources) {
             uuid, *workload, requests_chassis(context.desired.find(catalog::logical_switch_port(), key))));
     }
   for (auto& [workload, transaction] : by_workload)
-    resources.push_back(std::make_unique<AbandonedMove>(context, workload, std::move(transaction)));
+    resources.push_back(make_removal(abandoned_move(context, workload, std::move(transaction))));
 }
 
 }  // namespace kiln::resources

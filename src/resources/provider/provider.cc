@@ -15,6 +15,7 @@
 #include "resources/program_copy.h"
 #include "resources/provider/files.h"
 #include "resources/provider/gateways.h"
+#include "resources/removal.h"
 #include "resources/steps.h"
 
 // Kind `provider/<node>`: `kiln serve` as a unit. The nodes are updated in turn.
@@ -160,32 +161,22 @@ class ProviderResource : public Resource {
   std::vector<Need> needs_;
 };
 
-class UnwantedProvider : public Resource {
- public:
-  UnwantedProvider(const NodeSpec& node, const std::vector<const NodeSpec*>& others, bool one_is_healthy)
-      : Resource(provider_id(node.name), node.name, node.places.self) {
-    for (const NodeSpec* other : others)
-      needs_.push_back(
-          {provider_id(other->name), "the remaining providers must answer first", one_is_healthy});
-  }
-  std::vector<Probe> probes() const override { return marks_of_provider(host()); }
-  std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override { return needs_; }
-  Observation observe(const Facts& /*facts*/) const override {
-    return State{{provider_configuration_path(), std::string("there")}};
-  }
-
-  Steps steps(const Change& change, const Facts& /*facts*/, Random& /*random*/) const override {
-    Step step = make_step(change, "remove", "stop and remove the network provider");
-    step.actions = {UnitAction{kProviderUnit, UnitVerb::disable}, UnitAction{kProviderUnit, UnitVerb::stop},
-                    RemoveFile{unit_path(kProviderUnit)}, DaemonReload{}, RemoveProviderFiles{}};
-    step.risk = Risk::control_plane;
-    return only(std::move(step));
-  }
-
- private:
-  std::vector<Need> needs_;
-};
+Removal unwanted_provider(const NodeSpec& node, const std::vector<const NodeSpec*>& others,
+                          bool one_is_healthy) {
+  std::vector<Need> needs;
+  for (const NodeSpec* other : others)
+    needs.push_back({provider_id(other->name), "the remaining providers must answer first", one_is_healthy});
+  return {.id = provider_id(node.name),
+          .host = node.name,
+          .span = node.places.self,
+          .probes = marks_of_provider(node.name),
+          .seen = {{provider_configuration_path(), std::string("there")}},
+          .needs = std::move(needs),
+          .title = "stop and remove the network provider",
+          .actions = {UnitAction{kProviderUnit, UnitVerb::disable}, UnitAction{kProviderUnit, UnitVerb::stop},
+                      RemoveFile{unit_path(kProviderUnit)}, DaemonReload{}, RemoveProviderFiles{}},
+          .risk = Risk::control_plane};
+}
 
 }  // namespace
 
@@ -218,7 +209,7 @@ void make_providers(const Context& context, Resources& resources) {
   for (const NodeSpec* node : context.desired.nodes_in_file_order())
     if (std::ranges::count(nodes, node) == 0 &&
         context.facts.seen(node->name, FileLook{provider_configuration_path()}))
-      resources.push_back(std::make_unique<UnwantedProvider>(*node, nodes, healthy > 0));
+      resources.push_back(make_removal(unwanted_provider(*node, nodes, healthy > 0)));
 }
 
 }  // namespace kiln::resources

@@ -19,6 +19,7 @@
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
 #include "resources/relay/unit.h"
+#include "resources/removal.h"
 #include "resources/steps.h"
 
 // Kind `relay/<node>`: an ovsdb-server that keeps a copy of the southbound database in memory, serves it to
@@ -122,42 +123,29 @@ class RelayResource : public Resource {
 };
 
 /// It waits for every chassis that lists it or that cannot be inspected.
-class UnwantedRelay : public Resource {
- public:
-  UnwantedRelay(const Context& context, const NodeSpec& node)
-      : Resource(relay_id(node.name), node.name, place_of_services(node)) {
-    // When the last central node goes, the remaining chassis keep their ovn-remote until the database is
-    // gone.
-    const bool has_database =
-        !context.endpoints(Database::southbound).empty() &&
-        (context.desired.has_external_databases() || !context.placement.centrals.empty());
-    const std::string endpoint = ssl_address(node.address, kRelayPort);
-    for (const auto& [name, other] : context.desired.nodes) {
-      if (!has_database && context.placement.has(name, "chassis")) continue;
-      const ovsdb::Value* ids = switch_external_ids(context.facts, name);
-      if (ids == nullptr || elements_of(ids->at("ovn-remote").value_or("")).contains(endpoint))
-        needs_.push_back({chassis_id(name), "a relay is removed only after no chassis uses it"});
-    }
+Removal unwanted_relay(const Context& context, const NodeSpec& node) {
+  // When the last central node goes, the remaining chassis keep their ovn-remote until the database is gone.
+  const bool has_database = !context.endpoints(Database::southbound).empty() &&
+                            (context.desired.has_external_databases() || !context.placement.centrals.empty());
+  const std::string endpoint = ssl_address(node.address, kRelayPort);
+  std::vector<Need> needs;
+  for (const auto& [name, other] : context.desired.nodes) {
+    if (!has_database && context.placement.has(name, "chassis")) continue;
+    const ovsdb::Value* ids = switch_external_ids(context.facts, name);
+    if (ids == nullptr || elements_of(ids->at("ovn-remote").value_or("")).contains(endpoint))
+      needs.push_back({chassis_id(name), "a relay is removed only after no chassis uses it"});
   }
-
-  std::vector<Probe> probes() const override { return marks_of_relay(host()); }
-  std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override { return needs_; }
-  Observation observe(const Facts& /*facts*/) const override {
-    return State{{unit_path(kRelayUnit), std::string("there")}};
-  }
-
-  Steps steps(const Change& change, const Facts& /*facts*/, Random& /*random*/) const override {
-    Step step = make_step(change, "remove", "stop and remove the southbound relay");
-    step.actions = {UnitAction{kRelayUnit, UnitVerb::disable}, UnitAction{kRelayUnit, UnitVerb::stop},
-                    RemoveFile{unit_path(kRelayUnit)}, DaemonReload{}};
-    step.risk = Risk::control_plane;
-    return only(std::move(step));
-  }
-
- private:
-  std::vector<Need> needs_;
-};
+  return {.id = relay_id(node.name),
+          .host = node.name,
+          .span = place_of_services(node),
+          .probes = marks_of_relay(node.name),
+          .seen = {{unit_path(kRelayUnit), std::string("there")}},
+          .needs = std::move(needs),
+          .title = "stop and remove the southbound relay",
+          .actions = {UnitAction{kRelayUnit, UnitVerb::disable}, UnitAction{kRelayUnit, UnitVerb::stop},
+                      RemoveFile{unit_path(kRelayUnit)}, DaemonReload{}},
+          .risk = Risk::control_plane};
+}
 
 }  // namespace
 
@@ -169,8 +157,7 @@ void make_relays(const Context& context, Resources& resources) {
   for (const NodeSpec* node : relay_nodes(context))
     resources.push_back(std::make_unique<RelayResource>(context, *node));
   for (const auto& [name, node] : context.desired.nodes)
-    if (has_unwanted_relay(context, name))
-      resources.push_back(std::make_unique<UnwantedRelay>(context, node));
+    if (has_unwanted_relay(context, name)) resources.push_back(make_removal(unwanted_relay(context, node)));
 }
 
 }  // namespace kiln::resources

@@ -24,40 +24,25 @@
 #include "resources/ids.h"
 #include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
+#include "resources/removal.h"
 #include "resources/resource.h"
 #include "resources/rows/owned.h"
-#include "resources/steps.h"
 #include "rows/global_marks.h"
 
 namespace kiln::resources {
 namespace {
 
-class StaleMark : public Resource {
- public:
-  StaleMark(const RowKind& kind, const std::string& key, const Uuid& row)
-      : Resource({.kind = kind.name, .name = key + '#' + row.text()}, kCluster, {}), kind_(kind), row_(row) {}
-
-  std::vector<Probe> probes() const override { return {{.host = kCluster, .look = look_of(kind_)}}; }
-  std::optional<State> wanted() const override { return std::nullopt; }
-  Observation observe(const Facts& /*facts*/) const override { return State{}; }
-  std::vector<Need> needs() const override {
-    return {{.resource = listener_id(Database::northbound),
-             .reason = "the northbound database must exist first"}};
-  }
-
-  Steps steps(const Change& change, const Facts& /*facts*/, Random& /*random*/) const override {
-    Step step =
-        make_step(change, "remove", "remove the ownership mark of a deleted " + std::string(kind_.called));
-    step.pool = kRows;
-    step.actions.emplace_back(
-        Transact{.database = Database::northbound, .transaction = {rows::forget_global_marks(row_)}});
-    return only(std::move(step));
-  }
-
- private:
-  const RowKind& kind_;
-  Uuid row_;
-};
+Removal stale_mark(const RowKind& kind, const std::string& key, const Uuid& row) {
+  return {.id = {.kind = kind.name, .name = key + '#' + row.text()},
+          .host = kCluster,
+          .probes = {{.host = kCluster, .look = look_of(kind)}},
+          .needs = {{.resource = listener_id(Database::northbound),
+                     .reason = "the northbound database must exist first"}},
+          .title = "remove the ownership mark of a deleted " + std::string(kind.called),
+          .actions = {Transact{.database = Database::northbound,
+                               .transaction = {rows::forget_global_marks(row)}}},
+          .pool = kRows};
+}
 
 }  // namespace
 
@@ -88,7 +73,7 @@ void add_stale_marks(const Context& context, const RowKind& kind, Resources& res
     // A row that is recreated under the same UUID replaces its marks.
     const RowSpec* spec = context.desired.find(kind, id->name);
     if (spec == nullptr || uuid_of(context, *spec) != row)
-      resources.push_back(std::make_unique<StaleMark>(kind, id->name, row));
+      resources.push_back(make_removal(stale_mark(kind, id->name, row)));
   }
 }
 

@@ -1,0 +1,35 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/diag.h"
+#include "model/action.h"
+#include "model/id.h"
+#include "model/look.h"
+#include "model/plan.h"
+#include "model/state.h"
+#include "resources/resource.h"
+
+namespace kiln::resources {
+
+/// Something that is no longer wanted, and that one step removes.
+struct Removal {
+  ResourceId id;
+  HostName host;
+  Span span = {};
+  std::vector<Probe> probes;  ///< the resource is unknown or absent if the fact of the first one is
+  State seen = {};            ///< its state otherwise
+  std::vector<Need> needs = {};
+  std::string step = "remove";  ///< the end of the step's id
+  std::string title;
+  std::vector<Action> actions;
+  Risk risk = Risk::none;
+  std::string pool = {};
+};
+
+/// The resource that plans the removal.
+std::unique_ptr<const Resource> make_removal(Removal removal);
+
+}  // namespace kiln::resources
