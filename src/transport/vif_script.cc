@@ -6,6 +6,7 @@
 
 #include "base/quote.h"
 #include "base/text.h"
+#include "model/veth.h"
 #include "transport/shell.h"
 
 namespace kiln::transport {
@@ -31,7 +32,6 @@ std::string unplug_script(const std::string& link) {
 }
 
 std::string connect_container_script(const ContainerLink& container) {
-  constexpr int kDefaultVethMtu = 1500;
   return containers_script(
       "connect_container" +
       quote_words({container.link, container.netns, container.inner, container.port, container.quoted_port,

@@ -34,7 +34,7 @@ void keep_network_keys(ovsdb::Tables& tables, const Desired& desired) {
     TextMap keys = ovsdb::column(row, "external_ids").as_string_map();
     std::erase_if(keys, [&](const auto& pair) {
       return !is_mark_key(pair.first, pair.second) && pair.first != scope.stored(resources::kCommitKey) &&
-             !pair.first.starts_with(scope.stored("kiln-include-"));
+             !pair.first.starts_with(scope.stored(resources::kIncludePrefix));
     });
     row = {{"options", ovsdb::column(row, "options")}, {"external_ids", ovsdb::Value::strings(keys)}};
   }

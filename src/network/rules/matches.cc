@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "base/address.h"
-#include "base/version.h"
+#include "base/release.h"
 #include "match/fields.h"
 #include "match/flow_cost.h"
 #include "match/lexer.h"
@@ -17,12 +17,6 @@ namespace {
 
 /// The newest release whose fields src/match/ lists.
 constexpr std::string_view kNewestKnownRelease = "26.03";
-
-std::vector<int> release_numbers(std::string_view version) {
-  std::vector<int> numbers = version_numbers(version);
-  numbers.resize(2);
-  return numbers;
-}
 
 std::string match_of(const Row& row) {
   return "the match of " + row.subject();
@@ -116,11 +110,11 @@ class MatchSets {
 
   bool lacks_field(const std::string& name) const {
     if (release_.empty()) return false;
-    const std::vector<int> running = release_numbers(release_);
+    const std::vector<int> running = release_of(release_);
     const match::Field* field = match::find_field(name);
-    if (field == nullptr) return running <= release_numbers(kNewestKnownRelease);
-    return (!field->since.empty() && running < release_numbers(field->since)) ||
-           (!field->removed.empty() && running >= release_numbers(field->removed));
+    if (field == nullptr) return running <= release_of(kNewestKnownRelease);
+    return (!field->since.empty() && running < release_of(field->since)) ||
+           (!field->removed.empty() && running >= release_of(field->removed));
   }
 
   void report(const Row& row, const match::Problem& problem) {

@@ -1,4 +1,5 @@
 #include "base/text.h"
+#include "catalog/global_options.h"
 #include "pki/subject.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
@@ -15,8 +16,8 @@
 namespace kiln::resources {
 namespace {
 
-constexpr const char* kNorthdKey = "northd_probe_interval";
-constexpr const char* kNorthdProbe = "options:northd_probe_interval";
+const std::string kNorthdKey(catalog::kNorthdProbeOption);
+const std::string kNorthdProbe = "options:" + kNorthdKey;
 
 class Listener : public Resource {
  public:

@@ -106,12 +106,6 @@ std::string upstream_version(const Facts& facts, const HostName& host, const std
   return seen ? upstream_version(seen->version) : "";
 }
 
-std::vector<int> release_of(std::string_view version) {
-  std::vector<int> numbers = version_numbers(version);
-  numbers.resize(2);
-  return numbers;
-}
-
 bool Report::is_at(std::string_view release) const {
   return std::ranges::all_of(packages,
                              [&](const std::string& version) { return is_of_release(version, release); });

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/release.h"
 #include "base/version.h"
 #include "model/database.h"
 #include "model/fact.h"
@@ -51,8 +52,7 @@ Report report_of(const HostName& node, bool central, const Facts& facts);
 using kiln::upstream_version;
 /// The same of a package on a host; "" where it is not there, or not known.
 std::string upstream_version(const Facts& facts, const HostName& host, const std::string& package);
-/// 25 and 3 of "25.03.1": all versions of a release have the same.
-std::vector<int> release_of(std::string_view version);
+using kiln::release_of;
 
 /// Why the node does not run this release, all of it, or "".
 std::string why_not_ready(const Report& report, std::string_view release);

@@ -21,7 +21,6 @@ namespace kiln::resources {
 namespace {
 
 constexpr const char* kAuthorityKey = "kiln-authority";
-const std::string kIncludePrefix = "kiln-include-";
 /// Longer ones are not remembered.
 constexpr std::size_t kLongest = 512;
 
@@ -250,7 +249,8 @@ std::map<std::string, std::size_t> include_record(const Facts& facts, const KeyS
   if (!ids) return record;
   for (const auto& [key, value] : keys.own_keys(ids->as_string_map())) {
     if (!key.starts_with(kIncludePrefix)) continue;
-    if (const auto count = number_in<std::size_t>(value)) record[key.substr(kIncludePrefix.size())] = *count;
+    if (const auto count = number_in<std::size_t>(value))
+      record[key.substr(std::string_view(kIncludePrefix).size())] = *count;
   }
   return record;
 }

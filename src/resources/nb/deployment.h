@@ -48,6 +48,7 @@ std::string why_older(const RunInput& desired, const Facts& facts);
 bool is_only_commit(const Change& change);
 
 /// `kiln-include-<pattern>`: how many files each pattern of `include` matched when the file was last applied.
+inline constexpr const char* kIncludePrefix = "kiln-include-";
 std::map<std::string, std::size_t> include_record(const Facts& facts, const KeyScope& keys = {});
 
 /// A line for each pattern of `include` that matches fewer files than when the file was last applied, and

@@ -162,7 +162,7 @@ class Chassis : public Resource {
   }
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
-    if (change.touches(kKeyPrefix + "ovn-remote")) KILN_TRY(foreign_centrals_.check(host(), facts));
+    if (change.touches(kRemoteAttribute)) KILN_TRY(foreign_centrals_.check(host(), facts));
     std::vector<Step> steps;
     const std::string other = change.verb == Verb::replace ? external_id(facts, kSystemId) : "";
     if (!other.empty()) steps = leave_as(other, change, facts);
@@ -173,7 +173,7 @@ class Chassis : public Resource {
 
     // A controller that is told of another southbound leaves its rows in the one before; one that exits takes
     // them out (ovn-controller(8), exit).
-    const bool leaves = moves_ && change.touches(kKeyPrefix + "ovn-remote");
+    const bool leaves = moves_ && change.touches(kRemoteAttribute);
     Step leave = make_step(change, "leave",
                            "stop ovn-controller to unregister it from its previous southbound database");
     if (leaves) leave.actions.push_back(UnitAction{kControllerUnit, UnitVerb::stop});

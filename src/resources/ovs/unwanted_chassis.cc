@@ -9,6 +9,7 @@
 #include "resources/paths.h"
 #include "resources/podman/podman.h"
 #include "resources/provider/gateways.h"
+#include "resources/relay/remotes.h"
 #include "resources/steps.h"
 
 // Kind `chassis/<node>` of a node that the file no longer makes a chassis: ovn-controller exits, which takes
@@ -162,13 +163,15 @@ class ChassisOfNone : public Resource {
   }
 
   std::vector<Probe> probes() const override { return {{host(), open_vswitch_look()}}; }
-  std::optional<State> wanted() const override { return State{{kRemote, std::string("of no database")}}; }
+  std::optional<State> wanted() const override {
+    return State{{kRemoteAttribute, std::string("of no database")}};
+  }
   std::vector<Need> needs() const override { return needs_; }
   Observation observe(const Facts& facts) const override {
     if (auto why = facts.unknown(host(), open_vswitch_look())) return Unknown{*why};
     const ovsdb::Value* external_ids = switch_external_ids(facts, host());
     const auto remote = external_ids ? external_ids->at("ovn-remote") : std::nullopt;
-    return State{{kRemote, remote.value_or("of no database")}};
+    return State{{kRemoteAttribute, remote.value_or("of no database")}};
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
     Step step = make_step(change, "external-ids", "clear ovn-remote");
@@ -183,7 +186,6 @@ class ChassisOfNone : public Resource {
   }
 
  private:
-  static constexpr const char* kRemote = "external_ids:ovn-remote";
   std::vector<Need> needs_;
 };
 

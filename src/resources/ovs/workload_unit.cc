@@ -10,13 +10,13 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "model/spec.h"
+#include "model/veth.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
 
 namespace kiln::resources {
 namespace {
 
-constexpr int kDefaultVethMtu = 1500;
 constexpr const char* kIpCommand = "/usr/sbin/ip ";
 constexpr const char* kSetInterface = "/usr/bin/ovs-vsctl --timeout=10 ";
 constexpr const char* kDhcpClient = "/usr/lib/systemd/systemd-networkd";
