@@ -67,7 +67,7 @@ class Resource {
   virtual std::optional<State> wanted() const = 0;
   /// Pure. Unknown if a fact that matters is.
   virtual Observation observe(const Facts& facts) const = 0;
-  virtual std::vector<Need> needs() const { return {}; }
+  virtual std::vector<Need> needs() const { return needs_; }
   /// The steps that carry out `change` (create, update, replace or remove), to be run in this order; ids
   /// are unique and begin with id().text(). Where there are none to be had the change is deferred.
   virtual Steps steps(const Change& change, const Facts& facts, Random& random) const = 0;
@@ -77,6 +77,9 @@ class Resource {
   virtual Span span_of(const std::string& /*attribute*/) const { return span_; }
   /// The shorthand of the configuration that generated it, or "".
   virtual SharedText shorthand() const { return {}; }
+
+ protected:
+  std::vector<Need> needs_;  ///< set by the constructor of a kind that does not override needs()
 
  private:
   ResourceId id_;

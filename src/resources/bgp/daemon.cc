@@ -151,10 +151,9 @@ class UnwantedBgpDaemon : public Resource {
                     std::vector<Need> needs)
       : Resource(bgp_daemon_id(node.name, daemon), node.name, node.places.self),
         daemon_(daemon),
-        successor_(std::move(successor)),
-        needs_(std::move(needs)) {}
-
-  std::vector<Need> needs() const override { return needs_; }
+        successor_(std::move(successor)) {
+    needs_ = std::move(needs);
+  }
 
   std::vector<Probe> probes() const override { return {{host(), bgp_daemon_mark(daemon_)}}; }
   std::optional<State> wanted() const override { return std::nullopt; }
@@ -173,7 +172,6 @@ class UnwantedBgpDaemon : public Resource {
  private:
   std::string daemon_;
   std::string successor_;
-  std::vector<Need> needs_;
 };
 
 /// Peers usually pass on what the other gateways advertise. Without `import` those routes count towards

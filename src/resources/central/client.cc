@@ -84,7 +84,6 @@ class Client : public Resource {
     for (const ManagedFile& file : files_) add_file_wanted(state, file.path);
     return state;
   }
-  std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
     State state;
@@ -112,7 +111,6 @@ class Client : public Resource {
   std::string cluster_;
   CentralsOfOthers foreign_centrals_;
   std::vector<ManagedFile> files_;
-  std::vector<Need> needs_;
 };
 
 /// On a node that is no central any more and has no client: its list would name members that are gone. What

@@ -16,13 +16,13 @@ class Timer : public Resource {
   Timer(const Context& context, Database database, const HostName& leader)
       : Resource(election_timer_id(database), leader, context.desired.central.places.at("election-timer-ms")),
         database_(database),
-        wanted_ms_(context.desired.central.election_timer_ms),
-        needs_(context.needs_of_members(database,
-                                        "the election timer is changed after all members have joined")) {}
+        wanted_ms_(context.desired.central.election_timer_ms) {
+    needs_ =
+        context.needs_of_members(database, "the election timer is changed after all members have joined");
+  }
 
   std::vector<Probe> probes() const override { return {{host(), RaftLook{database_}}}; }
   std::optional<State> wanted() const override { return State{{kTimer, wanted_ms_}}; }
-  std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
     if (auto why = facts.unknown(host(), RaftLook{database_})) return Unknown{*why};
@@ -43,7 +43,6 @@ class Timer : public Resource {
  private:
   Database database_;
   std::int64_t wanted_ms_;
-  std::vector<Need> needs_;
 };
 
 }  // namespace

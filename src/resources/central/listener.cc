@@ -53,7 +53,6 @@ class Listener : public Resource {
     if (database_ == Database::northbound) state[kNorthdProbe] = std::to_string(probe_ms_);
     return state;
   }
-  std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
     if (auto why = why_unknown(facts, probes())) return Unknown{*why};
@@ -168,7 +167,6 @@ class Listener : public Resource {
   bool adopts_;
   int probe_ms_;
   bool has_role_;  ///< which is that of kind `rbac` then
-  std::vector<Need> needs_;
   std::vector<Gate> gates_;
 };
 

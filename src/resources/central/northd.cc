@@ -132,7 +132,6 @@ class Northd : public Resource {
     if (turn_ == Turn::change) state[kProgram] = "OVN " + release_;
     return state;
   }
-  std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
     State state;
@@ -224,7 +223,6 @@ class Northd : public Resource {
   Turn turn_ = Turn::none;
   std::string release_;           ///< that its program is to be of
   std::vector<HostName> others_;  ///< centrals that are not in maintenance
-  std::vector<Need> needs_;
 };
 
 /// On a node that the file no longer makes a central. Its environment file goes last: it marks what is to be
@@ -240,7 +238,6 @@ class UnwantedNorthd : public Resource {
   }
   std::vector<Probe> probes() const override { return marks_of_northd(host()); }
   std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override { return needs_; }
   Observation observe(const Facts& facts) const override {
     if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     State state;
@@ -269,7 +266,6 @@ class UnwantedNorthd : public Resource {
   }
 
  private:
-  std::vector<Need> needs_;
   bool is_loaded(const Facts& facts) const {
     const auto* file = facts.seen<FileSeen>(host(), FileLook{drop_in_path(kNorthdUnit)});
     const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kNorthdUnit});

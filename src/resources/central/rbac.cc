@@ -46,7 +46,6 @@ class Rbac : public Resource {
 
   std::vector<Probe> probes() const override { return probes_; }
   std::optional<State> wanted() const override { return State{{"role", std::string(kChassisRole)}}; }
-  std::vector<Need> needs() const override { return needs_; }
   Observation observe(const Facts& facts) const override {
     if (auto why = facts.unknown(kCluster, look_)) return Unknown{*why};
     const auto* rows = facts.seen<RowsSeen>(kCluster, look_);
@@ -79,7 +78,6 @@ class Rbac : public Resource {
   std::string mark_;
   std::string open_target_;
   std::string restricted_target_;
-  std::vector<Need> needs_;
 };
 
 /// True if the file, or the running process of the unit, names the unrestricted port.

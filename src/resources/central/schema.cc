@@ -36,8 +36,8 @@ class Schema : public Resource {
         upgrade_(upgrade_in(context)),
         leader_(context.memberships.at(database).leader),
         centrals_(upgrade_.centrals()),
-        timer_ms_(context.desired.central.election_timer_ms),
-        needs_(context.needs_of_members(database, "every member must be running before the conversion")) {
+        timer_ms_(context.desired.central.election_timer_ms) {
+    needs_ = context.needs_of_members(database, "every member must be running before the conversion");
     needs_.push_back({election_timer_id(database), "the configured election timer is set first", true});
     for (const Report& report : upgrade_.reports) {
       needs_.push_back({packages_id(report.node), "every node's packages must support the new schema", true});
@@ -54,7 +54,6 @@ class Schema : public Resource {
     return probes;
   }
   std::optional<State> wanted() const override { return State{{kSchema, wanted_schema()}}; }
-  std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
     if (std::string schema = served_schema(centrals_, database_, facts); !schema.empty())
@@ -117,7 +116,6 @@ class Schema : public Resource {
   std::vector<HostName> centrals_;
   std::int64_t timer_ms_;   ///< as the file wants it
   std::int64_t bytes_ = 0;  ///< of the largest of the servers' files
-  std::vector<Need> needs_;
 };
 
 }  // namespace

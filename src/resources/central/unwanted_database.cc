@@ -67,7 +67,6 @@ class UnwantedDatabase : public Resource {
     return {{host(), DatabaseFileLook{database_}}, {host(), UnitLook{unit()}}};
   }
   std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
     if (auto why = why_unknown(facts, probes())) return Unknown{*why};
@@ -144,7 +143,6 @@ class UnwantedDatabase : public Resource {
   bool left_;
   std::vector<std::string> survivors_;
   QuorumKept quorum_;
-  std::vector<Need> needs_;
   std::string why_not_;
 };
 
@@ -182,7 +180,6 @@ class DeadMember : public Resource {
   }
   std::vector<Probe> probes() const override { return {{host(), RaftLook{database_}}, {node_, HostLook{}}}; }
   std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override { return needs_; }
   Observation observe(const Facts& facts) const override {
     return observe_listed(facts, host(), database_, address_, "");
   }
@@ -213,7 +210,6 @@ class DeadMember : public Resource {
   Membership members_;
   QuorumKept quorum_;
   Duration patience_;
-  std::vector<Need> needs_;
 };
 
 /// A server that somebody let join, and that is of no node: it counts for every majority. Asked of the
@@ -239,7 +235,6 @@ class Stranger : public Resource {
   }
   std::vector<Probe> probes() const override { return {{host(), RaftLook{database_}}}; }
   std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override { return needs_; }
   Observation observe(const Facts& facts) const override {
     return observe_listed(facts, host(), database_, address_, ", of no node of the file");
   }
@@ -255,7 +250,6 @@ class Stranger : public Resource {
   std::string address_;
   Membership members_;
   QuorumKept quorum_;
-  std::vector<Need> needs_;
 };
 
 /// Its disk says that it has no file of the database, and no server runs there.

@@ -61,7 +61,6 @@ class ClientService : public Resource {
         rotates_(authority_in(context)->rotates()),
         units_(units_of_client(client)),
         files_(std::move(files)),
-        needs_(std::move(needs)),
         // Incus takes the southbound addresses from the chassis.
         settings_{{"type", client.type},
                   {"units", join(units_, ",")},
@@ -69,6 +68,7 @@ class ClientService : public Resource {
                   {"southbound",
                    is_incus_ ? chassis_remotes(context, node).text : unrestricted_endpoints(context)}},
         sets_option_(is_incus_) {
+    needs_ = std::move(needs);
     // A run that may only renew restarts the client with the addresses that it has.
     const Scope& scope = context.options.scope;
     if (!scope.renewals && scope.unattended.empty()) return;
@@ -85,7 +85,6 @@ class ClientService : public Resource {
     if (is_incus_) probes.push_back({host(), IncusLook{}});
     return probes;
   }
-  std::vector<Need> needs() const override { return needs_; }
 
   std::optional<State> wanted() const override {
     State state(settings_.begin(), settings_.end());
@@ -167,7 +166,6 @@ class ClientService : public Resource {
   bool rotates_;
   std::vector<std::string> units_;
   std::vector<LoadedFile> files_;  ///< the certificate, then the trusted CAs
-  std::vector<Need> needs_;
   std::map<std::string, std::string> settings_;
   bool sets_option_;
 };

@@ -62,7 +62,6 @@ class Mark : public Resource {
 
   std::vector<Probe> probes() const override { return {{host(), FileLook{kMarkPath}}}; }
   std::optional<State> wanted() const override { return State{{kMarkAttribute, deployment_}}; }
-  std::vector<Need> needs() const override { return needs_; }
   Observation observe(const Facts& facts) const override {
     if (auto why = facts.unknown(host(), FileLook{kMarkPath})) return Unknown{*why};
     const FileSeen* file = mark_on(host(), facts);
@@ -86,7 +85,6 @@ class Mark : public Resource {
  private:
   std::string cluster_;
   std::string deployment_;
-  std::vector<Need> needs_;
 };
 
 /// Of a node that is to leave: until nothing else is left it says whose host that is.

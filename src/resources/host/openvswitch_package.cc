@@ -100,8 +100,6 @@ class OpenVswitchPackage : public Resource {
     }
   }
 
-  std::vector<Need> needs() const override { return needs_; }
-
   std::vector<Probe> probes() const override {
     std::vector<Probe> probes = probes_of_report(host());
     probes.push_back({host(), UnitLook{kOpenVswitchUnit}});
@@ -240,7 +238,6 @@ class OpenVswitchPackage : public Resource {
   std::vector<std::string> bound_units_;    ///< those that stop with ovs-vswitchd
   std::string bgp_daemon_;                  ///< that has a session, or ""
   std::optional<Gate> relay_;               ///< set if the node runs a relay
-  std::vector<Need> needs_;
 };
 
 }  // namespace

@@ -25,6 +25,7 @@ class OwnCertificate : public Resource {
         shape_(std::move(shape)),
         trusted_(pki::bundle(authority_in(context)->pem, context.desired.ca.anchors)),
         authority_look_(authority_look(context.desired.ca)) {
+    needs_.push_back({trust_id(host()), "a daemon loads the trusted CA together with its certificate"});
     for (const HostName& central : context.placement.centrals)
       needs_.push_back({trust_id(central), "the central nodes must trust the certificate's CA first", true});
   }
@@ -40,7 +41,6 @@ class OwnCertificate : public Resource {
   std::optional<State> wanted() const override {
     return State{{"key", own_.key}, {"certificate", own_.certificate}};
   }
-  std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
     if (auto why = why_unknown(facts, probes())) return Unknown{*why};
@@ -98,7 +98,6 @@ class OwnCertificate : public Resource {
   pki::CertificateShape shape_;
   std::string trusted_;
   FileLook authority_look_;
-  std::vector<Need> needs_{{trust_id(host()), "a daemon loads the trusted CA together with its certificate"}};
 };
 
 }  // namespace

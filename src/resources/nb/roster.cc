@@ -51,7 +51,6 @@ class Node : public Resource {
     if (undo_ssh_) state.emplace("ssh", std::string());
     return state;
   }
-  std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
     if (!after_.empty())
@@ -87,16 +86,15 @@ class Node : public Resource {
   std::string after_;
   Places places_;
   bool undo_ssh_ = false;
-  std::vector<Need> needs_;
 };
 
 /// Of a node that leaves, or is dead: forgotten when nothing of it is left.
 class UnwantedNode : public Resource {
  public:
   UnwantedNode(const NodeSpec& node, std::vector<Need> needs)
-      : Resource(node_id(node.name), kCluster, place_of_services(node)),
-        node_(node),
-        needs_(std::move(needs)) {}
+      : Resource(node_id(node.name), kCluster, place_of_services(node)), node_(node) {
+    needs_ = std::move(needs);
+  }
 
   std::vector<Probe> probes() const override {
     std::vector<Probe> probes{{kCluster, roster_look()}, {node_.name, HostLook{}}};
@@ -105,7 +103,6 @@ class UnwantedNode : public Resource {
     return probes;
   }
   std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override { return needs_; }
 
   /// What is left on a host that does not answer is not known, and then the key stays.
   Observation observe(const Facts& facts) const override {
@@ -127,7 +124,6 @@ class UnwantedNode : public Resource {
 
  private:
   NodeSpec node_;
-  std::vector<Need> needs_;
 };
 
 /// Everything that is of the node, on it and elsewhere.

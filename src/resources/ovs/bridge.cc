@@ -33,8 +33,8 @@ class Bridge : public Resource {
         mark_(context.mark(id())),
         cluster_(context.desired.cluster.name),
         adopts_(context.desired.cluster.adopt),
-        switch_stopped_(is_switch_stopped(context, node.name)),
-        needs_{{openvswitch_id(host()), "Open vSwitch must be running to create the bridge"}} {
+        switch_stopped_(is_switch_stopped(context, node.name)) {
+    needs_.push_back({openvswitch_id(host()), "Open vSwitch must be running to create the bridge"});
     if (context.facts.seen(host(), FileLook{kGuardPath}))
       needs_.push_back({guard_id(host()), "an earlier rollback timer would undo the change"});
     for (const auto& [name, row] : unwanted_bridges(context, node)) {
@@ -70,8 +70,6 @@ class Bridge : public Resource {
     add_file_wanted(state, unit_path(unit()));
     return state;
   }
-
-  std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
     if (auto why = why_unknown(facts, probes())) return Unknown{*why};
@@ -468,8 +466,7 @@ class Bridge : public Resource {
   std::string mark_;
   std::string cluster_;
   bool adopts_;
-  bool switch_stopped_;  ///< the bridge may exist, but its rows cannot be read
-  std::vector<Need> needs_;
+  bool switch_stopped_;              ///< the bridge may exist, but its rows cannot be read
   std::vector<std::string> before_;  ///< bridges out of the file that have its port or address
 };
 

@@ -128,7 +128,6 @@ class Chassis : public Resource {
       state[kSouthbound] = std::string(daemon_.drained ? "not registered" : "registered");
     return state;
   }
-  std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
     State state;
@@ -349,7 +348,6 @@ class Chassis : public Resource {
   bool named_like_another_ = false;  ///< its system-id is the name of a node
   std::map<std::string, std::string> keys_;
   std::optional<std::string> card_;  ///< the wanted serial number, "" for none; unset: nothing to say
-  std::vector<Need> needs_;
 };
 
 }  // namespace

@@ -101,7 +101,6 @@ class ChassisOptions : public Resource {
   bool is_wanted() const { return !keys_.empty() || !lists_.empty(); }
 
   std::vector<Probe> probes() const override { return {{host(), open_vswitch_look()}}; }
-  std::vector<Need> needs() const override { return needs_; }
 
   std::optional<State> wanted() const override {
     if (!is_wanted()) return std::nullopt;
@@ -226,7 +225,6 @@ class ChassisOptions : public Resource {
   std::map<std::string, Elements> lists_;  ///< kiln's elements, by key
   Elements bgp_mappings_;
   std::map<std::string, Span> spans_;  ///< by attribute
-  std::vector<Need> needs_;
 };
 
 }  // namespace

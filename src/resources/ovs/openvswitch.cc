@@ -95,7 +95,6 @@ class UnwantedOpenVswitch : public Resource {
   }
   std::vector<Probe> probes() const override { return marks_of_openvswitch(host()); }
   std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
     if (auto why = why_unknown(facts, probes())) return Unknown{*why};
@@ -143,7 +142,6 @@ class UnwantedOpenVswitch : public Resource {
   }
 
   std::string cluster_;
-  std::vector<Need> needs_;
 };
 
 }  // namespace

@@ -45,7 +45,6 @@ class UnwantedBridge : public Resource {
             {host(), HostLook{}}};
   }
   std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
     if (auto why = why_unknown(facts, probes())) return Unknown{*why};
@@ -88,7 +87,6 @@ class UnwantedBridge : public Resource {
   std::string name_;
   Uuid row_;
   std::string cluster_;
-  std::vector<Need> needs_;
 };
 
 }  // namespace

@@ -58,7 +58,6 @@ class UnwantedChassis : public Resource {
     return probes;
   }
   std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
     if (auto why = why_unknown(facts, marks_of_chassis(host()))) return Unknown{*why};
@@ -112,7 +111,6 @@ class UnwantedChassis : public Resource {
   }
 
   bool has_rows_;  ///< in a southbound that is ours and goes on
-  std::vector<Need> needs_;
 };
 
 /// Of a node that will never come back: nobody else would take its rows out.
@@ -166,7 +164,6 @@ class ChassisOfNone : public Resource {
   std::optional<State> wanted() const override {
     return State{{kRemoteAttribute, std::string("of no database")}};
   }
-  std::vector<Need> needs() const override { return needs_; }
   Observation observe(const Facts& facts) const override {
     if (auto why = facts.unknown(host(), open_vswitch_look())) return Unknown{*why};
     const ovsdb::Value* external_ids = switch_external_ids(facts, host());
@@ -184,9 +181,6 @@ class ChassisOfNone : public Resource {
     step.risk = Risk::data_plane;
     return only(std::move(step));
   }
-
- private:
-  std::vector<Need> needs_;
 };
 
 bool is_registered(const Facts& facts, const std::string& chassis) {

@@ -140,7 +140,6 @@ class Workload : public Resource {
     add_file_wanted(state, unit_path(unit()));
     return state;
   }
-  std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
     for (const Probe& probe : probes())
@@ -482,7 +481,6 @@ class Workload : public Resource {
   bool is_stopped_ = false;          ///< its attached interface is missing, and no other one has its place
   Elsewhere elsewhere_;
   PortMove move_;
-  std::vector<Need> needs_;
 };
 
 /// For each of `left`, the workload that takes over from it, or "". Notes them in `elsewhere`, by workload.

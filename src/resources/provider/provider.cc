@@ -45,9 +45,9 @@ class ProviderResource : public Resource {
       : Resource(provider_id(node.name), node.name, context.desired.provider.places.at("nodes")),
         look_(provider_look(context.desired.provider, node)),
         texts_(provider_texts(context, node)),
-        secrets_(context.desired.provider.files.secrets),
-        needs_(context.needs_of_members(Database::northbound,
-                                        "the provider's configuration lists every member")) {
+        secrets_(context.desired.provider.files.secrets) {
+    needs_ =
+        context.needs_of_members(Database::northbound, "the provider's configuration lists every member");
     for (Need& need : needs_of_firewalls(context)) needs_.push_back(std::move(need));
     for (const char* firewall : {"firewall", "firewalld"})
       needs_.push_back({{firewall, node.name}, "the firewall must admit the provider's clients", true});
@@ -71,7 +71,6 @@ class ProviderResource : public Resource {
     for (const auto& [path, secret] : secrets_) probes.push_back({kController, secret_look(secret)});
     return probes;
   }
-  std::vector<Need> needs() const override { return needs_; }
 
   std::optional<State> wanted() const override {
     State state{{kProcessAttribute, std::string("answers")}};
@@ -158,7 +157,6 @@ class ProviderResource : public Resource {
   ProviderLook look_;
   std::map<std::string, std::string> texts_;
   std::map<std::string, SecretReference> secrets_;
-  std::vector<Need> needs_;
 };
 
 Removal unwanted_provider(const NodeSpec& node, const std::vector<const NodeSpec*>& others,

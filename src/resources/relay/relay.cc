@@ -40,8 +40,8 @@ class RelayResource : public Resource {
         unit_(relay_unit(context, node)),
         source_(elements_of(unrestricted_endpoints(context))),
         rbac_(uses_rbac(context)),
-        gate_(relay_gate(context, node)),
-        needs_(context.needs_of_members(Database::southbound, "a relay lists every southbound member")) {
+        gate_(relay_gate(context, node)) {
+    needs_ = context.needs_of_members(Database::southbound, "a relay lists every southbound member");
     for (Need& need : needs_of_firewalls(context)) needs_.push_back(std::move(need));
     if (context.desired.firewall.manage != "none")
       needs_.push_back({{context.desired.firewall.manage == "nftables" ? "firewall" : "firewalld", node.name},
@@ -61,7 +61,6 @@ class RelayResource : public Resource {
   std::vector<Probe> probes() const override {
     return {{host(), relay_unit_look()}, {host(), UnitLook{kRelayUnit}}, {host(), RelayLook{address_}}};
   }
-  std::vector<Need> needs() const override { return needs_; }
 
   std::optional<State> wanted() const override {
     State state{{kRelayProcess, std::string(kRelayServes)}, {kRelaySource, source_}};
@@ -119,7 +118,6 @@ class RelayResource : public Resource {
   std::set<std::string> source_;
   bool rbac_;
   Gate gate_;
-  std::vector<Need> needs_;
 };
 
 /// It waits for every chassis that lists it or that cannot be inspected.

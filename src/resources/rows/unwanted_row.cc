@@ -65,7 +65,6 @@ class UnwantedRow : public Resource {
     return probes;
   }
   std::optional<State> wanted() const override { return std::nullopt; }
-  std::vector<Need> needs() const override { return needs_; }
 
   Observation observe(const Facts& facts) const override {
     const RowsSeen* rows = rows_seen(facts, kind_);
@@ -208,7 +207,6 @@ class UnwantedRow : public Resource {
   const RowKind& kind_;
   Uuid uuid_;
   std::string cluster_;
-  std::vector<Need> needs_;
   std::string in_use_;     ///< why it stays, or ""
   std::string kept_with_;  ///< likewise
   bool goes_with_parent_ = false;
