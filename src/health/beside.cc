@@ -22,11 +22,8 @@ namespace {
 
 /// The netavark plug-in adds such a port, with an interface of the same name.
 bool is_container_port(const Facts& facts, const HostName& host, const std::string& name) {
-  const auto* interfaces = facts.seen<RowsSeen>(host, interfaces_look());
-  if (interfaces == nullptr) return false;
-  const auto found = interfaces->names().find(name);
-  return found != interfaces->names().end() &&
-         column(interfaces->rows().at(found->second), "external_ids").at(kContainerKey).has_value();
+  const ovsdb::Row* interface = row_named(facts, host, interfaces_look(), name);
+  return interface != nullptr && column(*interface, "external_ids").at(kContainerKey).has_value();
 }
 
 const RowsLook& acls_look() {

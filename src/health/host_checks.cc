@@ -223,8 +223,7 @@ void check_userspace_encap(const NodeSpec& node, const std::string& ip, const Li
                            const Context& context, Diags& diags) {
   if (node.integration_datapath() != "netdev" || !has_peers(context) || node.drained()) return;
   if (link.name == "lo" || node.bridges.contains(link.name)) return;
-  const auto* interfaces = context.facts.seen<RowsSeen>(node.name, interfaces_look());
-  if (interfaces && interfaces->names().contains(link.name)) return;
+  if (row_named(context.facts, node.name, interfaces_look(), link.name)) return;
   if (is_active(context.facts, node.name, kControllerUnit)) return;
   diags
       .warning("encap-outside-open-vswitch", node.places.at(node.encap_key()),
@@ -269,11 +268,10 @@ void check_encaps(const NodeSpec& node, const HostSeen& host, const Context& con
 
 /// The node that kiln created the host's integration bridge for, or "".
 std::string node_of_integration_bridge(const HostName& host, const Desired& desired, const Facts& facts) {
-  const auto* bridges = facts.seen<RowsSeen>(host, bridges_look());
-  if (!bridges || !bridges->names().contains(kIntegrationBridge)) return "";
-  const ovsdb::Row& row = bridges->rows().at(bridges->names().find(kIntegrationBridge)->second);
-  const std::vector<std::string> mark = split(column(row, "external_ids").at(kOwnerKey).value_or(""), '/');
-  return is_of(row, desired.cluster.name) && mark.size() == 3 ? mark[1] : "";
+  const ovsdb::Row* row = row_named(facts, host, bridges_look(), kIntegrationBridge);
+  if (!row) return "";
+  const std::vector<std::string> mark = split(column(*row, "external_ids").at(kOwnerKey).value_or(""), '/');
+  return is_of(*row, desired.cluster.name) && mark.size() == 3 ? mark[1] : "";
 }
 
 /// A chassis keeps its name in system-id.conf and in the mark of br-int: another node's name there means that
@@ -416,9 +414,7 @@ void check_microovn(const NodeSpec& node, const Facts& facts, Diags& diags) {
 void check_southbound(const NodeSpec& node, const Context& context, Diags& diags) {
   const Facts& facts = context.facts;
   if (!facts.absent(node.name, FileLook{controller_environment_path()})) return;
-  const ovsdb::Value* external_ids = switch_external_ids(facts, node.name);
-  if (!external_ids) return;
-  const auto remote = external_ids->at("ovn-remote");
+  const auto remote = switch_external_id(facts, node.name, "ovn-remote");
   if (!remote || remote->empty() || context.is_at_a_node(*remote)) return;
   Diag& diag = diags.warning("other-southbound", node.places.self,
                              node.name + " is a chassis of another deployment: its ovn-remote is `" +

@@ -235,8 +235,7 @@ class Judge {
   /// ovs-vswitchd.conf.db(5), other_config:flow-restore-wait.
   void judge_waiting(const NodeSpec& node) {
     // On an HA gateway, ovn-controller 26.03 keeps the option set, and clears it briefly after each restart.
-    const ovsdb::Value* external_ids = switch_external_ids(facts_, node.name);
-    if (external_ids && external_ids->at("ovn-managed-flow-restore-wait") == "true") return;
+    if (switch_external_id(facts_, node.name, "ovn-managed-flow-restore-wait") == "true") return;
     const ovsdb::Value* other_config = switch_other_config(facts_, node.name);
     if (other_config && other_config->at("flow-restore-wait") == "true")
       add(openvswitch_id(node.name), node.name,
@@ -248,16 +247,14 @@ class Judge {
   /// ovn-sb(5), Encap: the tunnel endpoints that the others are told.
   void judge_encaps(const NodeSpec& node, const ResourceId& id) {
     if (context_.desired.has_external_databases() || !encaps_are_written(facts_, node)) return;
-    const auto* chassis = facts_.seen<RowsSeen>(kCluster, chassis_look());
+    const ovsdb::Row* chassis = row_named(facts_, kCluster, chassis_look(), node.name);
     const auto* encaps = facts_.seen<RowsSeen>(kCluster, encaps_look());
     if (!chassis || !encaps) return;
-    const auto named = chassis->names().find(node.name);
-    if (named == chassis->names().end()) return;
     std::set<std::string> wanted;
     for (const std::string& type : node.encap.types)
       for (const std::string& ip : node.encap_ips()) wanted.insert(type + ' ' + normal_words(ip));
     std::set<std::string> registered;
-    for (const Uuid& uuid : column(chassis->rows().at(named->second), "encaps").as_uuids())
+    for (const Uuid& uuid : column(*chassis, "encaps").as_uuids())
       if (const auto row = encaps->rows().find(uuid); row != encaps->rows().end())
         registered.insert(column(row->second, "type").as_string().value_or("") + ' ' +
                           normal_words(column(row->second, "ip").as_string().value_or("")));

@@ -54,8 +54,7 @@ class LinkJudge {
 
   /// One that is yet to be made brings its links up.
   bool is_made(const std::string& bridge) const {
-    const auto* rows = context_.facts.seen<RowsSeen>(node_.name, bridges_look());
-    return rows && rows->names().contains(bridge);
+    return row_named(context_.facts, node_.name, bridges_look(), bridge) != nullptr;
   }
 
   /// Where no link has the address, the bridge's change or an error of the file tells it. A loopback's

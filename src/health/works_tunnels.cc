@@ -98,8 +98,7 @@ class TunnelJudge {
         !is_active(facts_, node.name, kControllerUnit))
       return false;
     if (context_.desired.has_external_databases()) return true;  // that it is connected is all that tells
-    const auto* registered = facts_.seen<RowsSeen>(kCluster, chassis_look());
-    return registered && registered->names().contains(node.name);
+    return row_named(facts_, kCluster, chassis_look(), node.name) != nullptr;
   }
 
   std::string key(const NodeSpec& node, const std::string& name) const {

@@ -57,14 +57,9 @@ class BgpPorts : public Resource {
     for (const char* key : {kBridgeMappings, kPortMapping})
       if (const auto ours = elements(facts, key, true); !ours.empty())
         state[key] = std::set<std::string>(ours.begin(), ours.end());
-    const auto* interfaces = facts.seen<RowsSeen>(host(), interfaces_look());
     for (const auto& [name, port] : own_ports(facts)) {
-      const bool is_known = interfaces && interfaces->names().contains(name);
-      state[name] =
-          is_known ? column(interfaces->rows().at(interfaces->names().find(name)->second), "external_ids")
-                         .at("iface-id")
-                         .value_or("")
-                   : "";
+      const ovsdb::Row* interface = row_named(facts, host(), interfaces_look(), name);
+      state[name] = interface ? column(*interface, "external_ids").at("iface-id").value_or("") : "";
     }
     for (const auto& [name, port] : left_patch_ports(facts)) state[name] = std::string("patch");
     return state.empty() ? Observation(Absent{}) : Observation(state);
@@ -92,13 +87,8 @@ class BgpPorts : public Resource {
   }
 
  private:
-  std::optional<std::string> list_in(const Facts& facts, const char* key) const {
-    const ovsdb::Value* ids = switch_external_ids(facts, host());
-    return ids ? ids->at(key) : std::nullopt;
-  }
-
   std::vector<std::string> elements(const Facts& facts, const char* key, bool ours) const {
-    std::vector<std::string> all = list_elements(list_in(facts, key));
+    std::vector<std::string> all = list_elements(switch_external_id(facts, host(), key));
     std::erase_if(all, [&](const std::string& one) { return one.starts_with(kBgpPrefix) != ours; });
     return all;
   }
@@ -128,7 +118,7 @@ class BgpPorts : public Resource {
   ovsdb::Mutate set_mappings(const Facts& facts, const char* key) const {
     std::vector<std::string> all = elements(facts, key, false);
     if (mappings_.contains(key)) all.insert(all.end(), mappings_.at(key).begin(), mappings_.at(key).end());
-    return replace_list(key, list_in(facts, key), all);
+    return replace_list(key, switch_external_id(facts, host(), key), all);
   }
 
   void add_port(const BgpLink& link, ovsdb::Transaction& transaction) const {

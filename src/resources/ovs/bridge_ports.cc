@@ -44,10 +44,9 @@ std::map<std::string, Uuid> interfaces_of_port(const Facts& facts, const HostNam
 
 std::vector<std::string> addresses_lost_by(const Facts& facts, const HostName& host,
                                            const std::string& interface) {
-  const auto* taken = facts.seen<RowsSeen>(host, interfaces_look());
   const auto* seen = facts.seen<HostSeen>(host, HostLook{});
   const LinkSeen* link = seen != nullptr ? seen->find_link(interface) : nullptr;
-  if (link == nullptr || (taken != nullptr && taken->names().contains(interface))) return {};
+  if (link == nullptr || row_named(facts, host, interfaces_look(), interface) != nullptr) return {};
   return link->addresses;
 }
 
@@ -75,13 +74,9 @@ ovsdb::Row bond_columns(const BondSpec& bond) {
 }
 
 std::optional<int> managed_mtu(const Facts& facts, const HostName& host, const std::string& interface) {
-  const auto* rows = facts.seen<RowsSeen>(host, interfaces_look());
-  if (rows == nullptr) return std::nullopt;
-  const auto named = rows->names().find(interface);
-  if (named == rows->names().end()) return std::nullopt;
-  const ovsdb::Row& row = rows->rows().at(named->second);
-  if (column(row, "external_ids").at(kKeysKey) != kMtuRequest) return std::nullopt;
-  return static_cast<int>(column(row, kMtuRequest).as_integer().value_or(0));
+  const ovsdb::Row* row = row_named(facts, host, interfaces_look(), interface);
+  if (row == nullptr || column(*row, "external_ids").at(kKeysKey) != kMtuRequest) return std::nullopt;
+  return static_cast<int>(column(*row, kMtuRequest).as_integer().value_or(0));
 }
 
 void add_mtu_seen(const Facts& facts, const HostName& host, const BridgeSpec& bridge, State& state) {

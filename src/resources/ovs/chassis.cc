@@ -149,8 +149,7 @@ class Chassis : public Resource {
       told = external_ids->at("ovn-remote").has_value();
     }
     // While nobody can say who is registered, the rest is mended all the same.
-    const auto* registered = facts.seen<RowsSeen>(kCluster, chassis_look());
-    const bool there = registered && registered->names().contains(host());
+    const bool there = row_named(facts, kCluster, chassis_look(), host()) != nullptr;
     if (daemon_.drained)
       state[kSouthbound] = std::string(there ? "registered" : "not registered");
     else if (foreign_centrals_.empty() && (facts.unknown(kCluster, chassis_look()) || there))
@@ -240,9 +239,8 @@ class Chassis : public Resource {
 
  private:
   std::string registered_hostname(const Facts& facts) const {
-    const auto* rows = facts.seen<RowsSeen>(kCluster, chassis_look());
-    if (rows == nullptr || !rows->names().contains(host())) return "";
-    return text_in(rows->rows().at(rows->names().find(host())->second), "hostname");
+    const ovsdb::Row* row = row_named(facts, kCluster, chassis_look(), host());
+    return row == nullptr ? "" : text_in(*row, "hostname");
   }
 
   /// The host name that ovn-controller tries to register, if its row has another; otherwise "". RBAC forbids
@@ -315,8 +313,7 @@ class Chassis : public Resource {
   }
 
   std::string external_id(const Facts& facts, const std::string& key) const {
-    const ovsdb::Value* external_ids = switch_external_ids(facts, host());
-    return external_ids ? external_ids->at(key).value_or("") : "";
+    return switch_external_id(facts, host(), key).value_or("");
   }
 
   /// Key by key: other writers' keys of the same map survive. What is not to be there has no value.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 
@@ -7,6 +8,15 @@
 #include "model/look.h"
 
 namespace kiln::resources {
+
+/// The first row that has the name. Null if there is none, or if the table is not known.
+inline const ovsdb::Row* row_named(const Facts& facts, const HostName& host, const RowsLook& look,
+                                   const std::string& name) {
+  const auto* seen = facts.seen<RowsSeen>(host, look);
+  if (!seen) return nullptr;
+  const auto named = seen->names().find(name);
+  return named == seen->names().end() ? nullptr : &seen->rows().at(named->second);
+}
 
 /// The looks at a host's Open_vSwitch database that several kinds share, so that they are one read.
 inline RowsLook open_vswitch_look() {
@@ -20,6 +30,12 @@ inline const ovsdb::Value* switch_external_ids(const Facts& facts, const HostNam
   const auto* seen = facts.seen<RowsSeen>(host, open_vswitch_look());
   if (!seen || seen->rows().empty()) return nullptr;
   return &column(seen->rows().begin()->second, "external_ids");
+}
+/// One key of those external_ids.
+inline std::optional<std::string> switch_external_id(const Facts& facts, const HostName& host,
+                                                     const std::string& key) {
+  const ovsdb::Value* external_ids = switch_external_ids(facts, host);
+  return external_ids ? external_ids->at(key) : std::nullopt;
 }
 /// Its other_config, likewise (ovs-vswitchd.conf.db(5)).
 inline const ovsdb::Value* switch_other_config(const Facts& facts, const HostName& host) {

@@ -32,8 +32,7 @@ ovsdb::Transaction forget(const Facts& facts, const std::string& chassis) {
 std::optional<std::string> add_rows(const Facts& facts, const std::string& chassis, State& state) {
   for (const RowsLook& look : {chassis_look(), chassis_private_look()}) {
     if (auto why = facts.unknown(kCluster, look)) return why;
-    const auto* rows = facts.seen<RowsSeen>(kCluster, look);
-    if (rows && rows->names().contains(chassis)) state[look.table] = chassis;
+    if (row_named(facts, kCluster, look, chassis)) state[look.table] = chassis;
   }
   return std::nullopt;
 }
@@ -155,19 +154,13 @@ class ChassisOfNone : public Resource {
       needs_.push_back({database_id(other->name, Database::southbound),
                         "the chassis keeps its ovn-remote setting until the databases are removed"});
   }
-  static bool is_told(const Facts& facts, const HostName& host) {
-    const ovsdb::Value* external_ids = switch_external_ids(facts, host);
-    return external_ids && external_ids->at("ovn-remote").has_value();
-  }
-
   std::vector<Probe> probes() const override { return {{host(), open_vswitch_look()}}; }
   std::optional<State> wanted() const override {
     return State{{kRemoteAttribute, std::string("of no database")}};
   }
   Observation observe(const Facts& facts) const override {
     if (auto why = facts.unknown(host(), open_vswitch_look())) return Unknown{*why};
-    const ovsdb::Value* external_ids = switch_external_ids(facts, host());
-    const auto remote = external_ids ? external_ids->at("ovn-remote") : std::nullopt;
+    const auto remote = switch_external_id(facts, host(), "ovn-remote");
     return State{{kRemoteAttribute, remote.value_or("of no database")}};
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
@@ -221,7 +214,7 @@ void make_unwanted_chassis(const Context& context, Resources& resources) {
     const bool made =
         context.facts.seen<FileSeen>(node->name, FileLook{controller_environment_path()}) != nullptr;
     if (context.placement.has(node->name, "chassis")) {
-      if (none && made && ChassisOfNone::is_told(context.facts, node->name))
+      if (none && made && switch_external_id(context.facts, node->name, "ovn-remote"))
         resources.push_back(std::make_unique<ChassisOfNone>(context, *node));
       continue;
     }

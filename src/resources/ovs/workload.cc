@@ -235,12 +235,9 @@ class Workload : public Resource {
 
   /// The row of the workload's interface if it belongs to neither this workload nor its predecessor, or null.
   const ovsdb::Row* unmanaged_interface(const Facts& facts) const {
-    const auto* rows = facts.seen<RowsSeen>(host(), interfaces_look());
-    if (!rows || inherits_interface_) return nullptr;
-    const auto named = rows->names().find(spec().link());
-    if (named == rows->names().end()) return nullptr;
-    const ovsdb::Row& row = rows->rows().at(named->second);
-    return column(row, "external_ids").at(kOwnerKey) == mark_ ? nullptr : &row;
+    const ovsdb::Row* row = row_named(facts, host(), interfaces_look(), spec().link());
+    if (!row || inherits_interface_) return nullptr;
+    return column(*row, "external_ids").at(kOwnerKey) == mark_ ? nullptr : row;
   }
 
   /// True if connecting the workload would disconnect another interface that exists.
@@ -341,8 +338,7 @@ class Workload : public Resource {
   Result<> check_connectable(const Facts& facts, bool inserts) const {
     if (!spec().iface_id.empty()) {
       if (auto why = facts.unknown(kCluster, switch_ports_look())) return fail(ErrorCode::precondition, *why);
-      const auto* ports = facts.seen<RowsSeen>(kCluster, switch_ports_look());
-      if (!ports || !ports->names().contains(port_))
+      if (!row_named(facts, kCluster, switch_ports_look(), port_))
         return fail(ErrorCode::precondition,
                     "logical switch port " + port_ + " does not exist: create it, or correct `iface-id`");
     }
