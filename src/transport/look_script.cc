@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/number.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "model/logging.h"
@@ -369,10 +370,8 @@ Facts read_look_output(const HostName& host, const LookScript& script, const std
     const std::size_t last = output.find(ends, end + 1);
     const std::size_t line_end = last == std::string::npos ? last : output.find('\n', last + ends.size());
     if (line_end == std::string::npos) break;
-    int code = -1;
-    const char* const code_end = output.data() + line_end;
-    const auto read = std::from_chars(output.data() + last + ends.size(), code_end, code);
-    if (read.ptr == code_end && code >= 0)
+    const std::size_t code_at = last + ends.size();
+    if (const int code = number_in<int>(output.substr(code_at, line_end - code_at)).value_or(-1); code >= 0)
       script.sections[section](output.substr(end + 1, last - end - 1), code, facts);
     end = line_end;
   }

@@ -264,18 +264,14 @@ bool read_socket(const std::string& text, std::string& address, int& port) {
   const std::size_t colon = text.rfind(':');
   if (colon == std::string::npos) return false;
   address = text.substr(0, colon);
-  const std::string digits = text.substr(colon + 1);
-  const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), port);
-  return !digits.empty() && read.ec == std::errc{} && read.ptr == digits.data() + digits.size() && port > 0 &&
-         port <= 65535;
+  port = number_in<int>(text.substr(colon + 1)).value_or(0);
+  return port > 0 && port <= 65535;
 }
 
 std::optional<OtherServerSeen> read_other_server(const std::vector<std::string>& words) {
   OtherServerSeen other;
-  const std::string& pid = words[1];
-  const auto read = std::from_chars(pid.data(), pid.data() + pid.size(), other.pid);
-  if (read.ec != std::errc{} || read.ptr != pid.data() + pid.size() || other.pid < 1) return std::nullopt;
-  if (!read_socket(words[2], other.address, other.port)) return std::nullopt;
+  other.pid = number_in<int>(words[1]).value_or(0);
+  if (other.pid < 1 || !read_socket(words[2], other.address, other.port)) return std::nullopt;
   if (words[3] == "-") return other;
   for (std::string& name : split(words[3], ','))
     if (!name.empty()) other.databases.push_back(std::move(name));
@@ -500,13 +496,9 @@ void read_packages(const HostName& host, const std::vector<PackageLook>& looks, 
 
 Result<DatabaseCopy> read_copied(const std::string& line) {
   const std::vector<std::string> words = split(line, ' ');
-  DatabaseCopy copy;
-  if (words.size() == 4 && words[0] == "kiln-copy" && words[2].size() == 64) {
-    const auto [end, error] = std::from_chars(words[3].data(), words[3].data() + words[3].size(), copy.bytes);
-    copy.schema_version = words[1];
-    copy.sha256 = words[2];
-    if (error == std::errc() && end == words[3].data() + words[3].size()) return copy;
-  }
+  if (words.size() == 4 && words[0] == "kiln-copy" && words[2].size() == 64)
+    if (const auto bytes = number_in<std::int64_t>(words[3]))
+      return DatabaseCopy{.schema_version = words[1], .sha256 = words[2], .bytes = *bytes};
   return fail(ErrorCode::malformed, "expected the version, checksum and size of the copy, found: " + line);
 }
 

@@ -1,18 +1,12 @@
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <set>
 
+#include "base/number.h"
 #include "transport/parse.h"
 
 namespace kiln::transport {
 namespace {
-
-template <typename Number>
-bool read_number(const std::string& text, Number& number, int base) {
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), number, base);
-  return read.ec == std::errc{} && read.ptr == text.data() + text.size();
-}
 
 /// Takes what stands before the next NUL; nothing is left where there is none.
 std::string take_word(std::string_view& said) {
@@ -25,12 +19,13 @@ std::string take_word(std::string_view& said) {
 /// Of stat(1): the octal mode, owner, group and size, each with its NUL.
 std::optional<FileSeen> take_stat(std::string_view& said) {
   FileSeen seen;
-  const std::string mode = take_word(said);
+  const auto mode = number_in<unsigned>(take_word(said), 8);
   seen.owner = take_word(said);
   seen.group = take_word(said);
-  const std::string size = take_word(said);
-  if (!read_number(mode, seen.mode, 8) || !read_number(size, seen.size, 10) || seen.size < 0)
-    return std::nullopt;
+  const auto size = number_in<std::int64_t>(take_word(said));
+  if (!mode || !size || *size < 0) return std::nullopt;
+  seen.mode = *mode;
+  seen.size = *size;
   return seen;
 }
 

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "base/lower_case.h"
 #include "base/number.h"
 #include "base/quote.h"
 #include "base/text.h"
@@ -31,9 +32,7 @@ std::string level_of_priority(const std::string& priority) {
 std::string level_in(const std::string& text) {
   const std::vector<std::string> words = split(std::string_view(text).substr(0, 200), '|');
   if (words.size() < 4) return {};
-  std::string level = words[2];
-  std::ranges::transform(level, level.begin(),
-                         [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
+  const std::string level = lower_case(words[2]);
   return std::ranges::find(log_levels(), level) == log_levels().end() ? std::string() : level;
 }
 

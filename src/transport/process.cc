@@ -27,6 +27,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "base/write_all.h"
 #include "transport/shell.h"
@@ -233,12 +234,9 @@ class Pour {
   bool take_number() {
     const std::size_t end = held_.find('\n');
     if (end == std::string::npos && held_.size() < tail()) return false;
-    const char* const line_end = held_.data() + std::min(end, held_.size());
-    std::size_t number = 0;
-    const auto read = std::from_chars(held_.data(), line_end, number);
-    const bool told = read.ec == std::errc() && read.ptr == line_end;
-    left_ = told ? number : 0;
-    if (told) held_.erase(0, end + 1);
+    const auto number = number_in<std::size_t>(std::string_view(held_).substr(0, end));
+    left_ = number.value_or(0);
+    if (number) held_.erase(0, end + 1);
     return true;
   }
 

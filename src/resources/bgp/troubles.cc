@@ -76,17 +76,14 @@ std::optional<NextHops> next_hops_in(const Facts& facts) {
   const auto* datapaths = facts.seen<RowsSeen>(kCluster, datapaths_look());
   const auto* bindings = facts.seen<RowsSeen>(kCluster, mac_bindings_look());
   if (!routes || !datapaths || !bindings) return std::nullopt;
-  const auto text = [](const ovsdb::Row& row, const char* name) {
-    return column(row, name).as_string().value_or("");
-  };
   NextHops hops;
   for (const auto& [uuid, row] : routes->rows())
     for (const Uuid& datapath : column(row, "datapath").as_uuids())
       if (datapaths->rows().contains(datapath))
         hops.learned.emplace(column(datapaths->rows().at(datapath), "external_ids").at("name").value_or(""),
-                             text(row, "nexthop"));
+                             text_in(row, "nexthop"));
   for (const auto& [uuid, row] : bindings->rows())
-    hops.bound.emplace(text(row, "logical_port"), text(row, "ip"));
+    hops.bound.emplace(text_in(row, "logical_port"), text_in(row, "ip"));
   return hops;
 }
 

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/text.h"
 #include "model/step_role.h"
 #include "resources/central/central.h"
 #include "resources/central/firewall.h"
@@ -169,7 +170,7 @@ class DatabaseMember : public Resource {
     if (members_.cluster_ids.size() > 1)
       return Foreign{"the central nodes hold " + std::to_string(members_.cluster_ids.size()) +
                      " different clusters of " + std::string(schema_name(database_)) + ": " +
-                     list(members_.cluster_ids) +
+                     join({members_.cluster_ids.begin(), members_.cluster_ids.end()}, ", ") +
                      "; if a recovery was interrupted, finish it with `kiln recover --db " +
                      std::string(short_name(database_)) +
                      "`; otherwise stop the servers of the cluster whose rows you do not need, and move "
@@ -430,9 +431,9 @@ class DatabaseMember : public Resource {
                      " is already a member of a cluster: two databases cannot be merged; move the file away "
                      "to join the cluster"};
     if (file.used && members_.with_rows.size() > 1)
-      return Foreign{list(members_.with_rows) + " each have a standalone " + name +
-                     " with rows: choose one to keep, and move " + std::string(file_path(database_)) +
-                     " away on the other nodes"};
+      return Foreign{join({members_.with_rows.begin(), members_.with_rows.end()}, ", ") +
+                     " each have a standalone " + name + " with rows: choose one to keep, and move " +
+                     std::string(file_path(database_)) + " away on the other nodes"};
     state["database"] = std::string(file.used ? "standalone, with rows" : "standalone, without rows");
     if (state[daemon_.unit] != AttributeValue("masked")) state.erase(daemon_.unit);
     return state;
@@ -488,12 +489,6 @@ class DatabaseMember : public Resource {
     step.guards.push_back(guard(without(quorum_, file)));
     step.actions = {UnitAction{daemon_.unit, UnitVerb::stop}, RetireDatabase{database_}};
     return step;
-  }
-
-  static std::string list(const std::set<std::string>& ids) {
-    std::string text;
-    for (const std::string& id : ids) text += (text.empty() ? "" : ", ") + id;
-    return text;
   }
 
   /// Who joins a cluster and its members connect to each other. A firewall that keeps one of them out is told

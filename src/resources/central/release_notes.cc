@@ -147,7 +147,7 @@ class Touched {
         break;
       case Where::port_option:
         each(switch_ports_look(),
-             [&](const ovsdb::Row& row) { return with_key(row, "options", "port " + text(row, "name")); });
+             [&](const ovsdb::Row& row) { return with_key(row, "options", "port " + text_in(row, "name")); });
         break;
       case Where::node_setting:
         for (const NodeSpec* node : context_.desired.nodes_in_file_order())
@@ -156,20 +156,20 @@ class Touched {
         break;
       case Where::match:
         each(look_of(catalog::acl()),
-             [&](const ovsdb::Row& row) { return with_word(row, "match", "ACL " + text(row, "match")); });
+             [&](const ovsdb::Row& row) { return with_word(row, "match", "ACL " + text_in(row, "match")); });
         break;
       case Where::balancer:
         each(look_of(catalog::load_balancer()),
-             [](const ovsdb::Row& row) { return "load balancer " + text(row, "name"); });
+             [](const ovsdb::Row& row) { return "load balancer " + text_in(row, "name"); });
         break;
       case Where::encap_type:
         each(encaps_look(), [&](const ovsdb::Row& row) {
-          return with_word(row, "type", "encap of " + text(row, "chassis_name"));
+          return with_word(row, "type", "encap of " + text_in(row, "chassis_name"));
         });
         break;
       case Where::encap_ip:
         each(encaps_look(), [&](const ovsdb::Row& row) {
-          return with_word(row, "ip", "encap of " + text(row, "chassis_name"));
+          return with_word(row, "ip", "encap of " + text_in(row, "chassis_name"));
         });
         break;
     }
@@ -180,15 +180,12 @@ class Touched {
   }
 
  private:
-  static std::string text(const ovsdb::Row& row, const std::string& name) {
-    return column(row, name).as_string().value_or("");
-  }
   std::string with_key(const ovsdb::Row& row, const std::string& map, const std::string& whose) const {
     const auto key = first_key(column(row, map), note_.word);
     return key ? *key + " of " + whose : "";
   }
   std::string with_word(const ovsdb::Row& row, const std::string& name, std::string what) const {
-    return text(row, name).find(note_.word) == std::string::npos ? "" : std::move(what);
+    return text_in(row, name).find(note_.word) == std::string::npos ? "" : std::move(what);
   }
   /// `name`: what the row is called, or "" where the note is not about it.
   void each(const RowsLook& look, const auto& name) {

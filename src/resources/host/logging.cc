@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/lower_case.h"
 #include "base/text.h"
 #include "resources/kinds.h"
 #include "resources/paths.h"
@@ -73,12 +74,6 @@ Appctl set_levels(const DaemonKind& daemon, const std::vector<LogLevel>& levels)
 /// What `vlog/list` printed: levels by module and destination.
 using Listed = std::map<std::string, std::map<std::string, std::string>>;
 
-std::string lower(std::string text) {
-  std::ranges::transform(text, text.begin(),
-                         [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-  return text;
-}
-
 Listed listed(const std::string& text) {
   Listed modules;
   for (const std::string& line : split(text, '\n')) {
@@ -87,9 +82,9 @@ Listed listed(const std::string& text) {
       if (!word.empty()) words.push_back(std::move(word));
     const std::vector<std::string>& levels = log_levels();
     // Two lines of heading have no level.
-    if (words.size() != 4 || std::ranges::find(levels, lower(words[1])) == levels.end()) continue;
+    if (words.size() != 4 || std::ranges::find(levels, lower_case(words[1])) == levels.end()) continue;
     for (std::size_t i = 0; i < log_destinations().size(); ++i)
-      modules[words[0]][log_destinations()[i]] = lower(words[i + 1]);
+      modules[words[0]][log_destinations()[i]] = lower_case(words[i + 1]);
   }
   return modules;
 }
