@@ -18,6 +18,7 @@
 #include "model/row.h"
 #include "model/spec.h"
 #include "ovsdb/value.h"
+#include "resources/central/upgrade.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
 
@@ -41,9 +42,8 @@ std::vector<const RowSpec*> ports_without_network(const Desired& desired) {
 std::string northbound_schema(const resources::Context& context) {
   std::vector<HostName> hosts = context.placement.centrals;
   hosts.emplace_back(kCluster);
-  for (const HostName& host : hosts)
-    if (const auto* seen = context.facts.seen<DatabaseSeen>(host, DatabaseLook{Database::northbound}))
-      if (!seen->schema_version.empty()) return seen->schema_version;
+  std::string served = resources::served_schema(hosts, Database::northbound, context.facts);
+  if (!served.empty()) return served;
   if (!context.desired.packages.ovn.empty()) return "";  // the packages may be upgraded first
   for (const HostName& host : context.placement.centrals)
     if (const auto* seen = context.facts.seen<ReleaseSeen>(host, ReleaseLook{}))

@@ -428,13 +428,11 @@ std::vector<Probe> probes_of_works(const Desired& desired, const Placement& plac
     for (const Database database : kClustered)
       look_at({UnitLook{std::string(server_unit(database))}, DatabaseFileLook{database}, RaftLook{database}});
   }
-  if (!placement.centrals.empty())
-    probes.insert(probes.end(), {{kCluster, chassis_look()},
-                                 {kCluster, encaps_look()},
-                                 {kCluster, switch_ports_look()},
-                                 {kCluster, northbound_sequence_look()},
-                                 {kCluster, southbound_sequence_look()},
-                                 {kCluster, chassis_sequence_look()}});
+  if (!placement.centrals.empty()) {
+    probes.insert(probes.end(),
+                  {{kCluster, chassis_look()}, {kCluster, encaps_look()}, {kCluster, switch_ports_look()}});
+    std::ranges::move(sequence_probes(), std::back_inserter(probes));
+  }
   if (desired.connects_directly())
     probes.insert(probes.end(), {{kCluster, northbound_sequence_look()}, {kCluster, northd_options_look()}});
   for (std::vector<Probe> more : {probes_of_openings(desired, placement),

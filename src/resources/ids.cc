@@ -81,9 +81,6 @@ ResourceId row_id(const RowSpec& row) {
 ResourceId logical_switch_id(const std::string& name) {
   return {catalog::logical_switch().name, name};
 }
-ResourceId logical_switch_port_id(const std::string& key) {
-  return {catalog::logical_switch_port().name, key};
-}
 ResourceId workload_id(const std::string& name) {
   return {kWorkloadKind, name};
 }

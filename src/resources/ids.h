@@ -35,7 +35,6 @@ ResourceId chassis_id(const std::string& node);
 ResourceId chassis_options_id(const std::string& node);
 ResourceId row_id(const RowSpec& row);
 ResourceId logical_switch_id(const std::string& name);
-ResourceId logical_switch_port_id(const std::string& key);
 ResourceId workload_id(const std::string& name);
 ResourceId node_id(const std::string& name);
 ResourceId deployment_id(const std::string& cluster);

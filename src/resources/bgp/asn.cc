@@ -36,13 +36,9 @@ class Asn : public Resource {
     Step step = make_step(change, "key", "assign AS " + std::to_string(number_) + " to " + id().name);
     const std::string key = kAsnPrefix + id().name;
     step.pool = kRows;
-    step.actions.push_back(Transact{
-        Database::northbound,
-        {ovsdb::Mutate{
-            "NB_Global",
-            {},
-            {{"external_ids", "delete", ovsdb::Value(key)},
-             {"external_ids", "insert", ovsdb::Value::string_map({{key, std::to_string(number_)}})}}}}});
+    step.actions.push_back(
+        Transact{Database::northbound,
+                 {ovsdb::Mutate{"NB_Global", {}, set_record(key.c_str(), std::to_string(number_))}}});
     return only(std::move(step));
   }
 

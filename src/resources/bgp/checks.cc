@@ -6,6 +6,7 @@
 #include "base/version.h"
 #include "resources/bgp/bgp.h"
 #include "resources/bgp/seen.h"
+#include "resources/central/rollout.h"
 #include "resources/context.h"
 #include "resources/host/apt.h"
 
@@ -13,12 +14,6 @@
 
 namespace kiln::resources {
 namespace {
-
-/// "" where it is not installed, or not known.
-std::string version_on(const Facts& facts, const HostName& host, const std::string& package) {
-  const auto* seen = facts.seen<PackageSeen>(host, PackageLook{package});
-  return seen ? upstream_version(seen->version) : "";
-}
 
 bool is_before(const std::string& version, const char* other) {
   return !version.empty() && version_numbers(version) < version_numbers(other);
@@ -29,12 +24,12 @@ void refuse_bgp(const NodeSpec& node, const char* key, std::string why, std::str
 }
 
 void check_versions(const NodeSpec& node, const Context& context, Diags& diags) {
-  const std::string ovn = version_on(context.facts, node.name, "ovn-host");
+  const std::string ovn = upstream_version(context.facts, node.name, "ovn-host");
   if (is_before(ovn, "25.03"))
     refuse_bgp(node, "interfaces", node.name + " has OVN " + ovn + ", but BGP needs 25.03 or later",
                upgrade_advice("OVN", "ovn", context.desired.packages.ovn, "25.03", "bgp"), diags);
   const std::string package = bgp_package(node, context.facts);
-  const std::string version = version_on(context.facts, node.name, package);
+  const std::string version = upstream_version(context.facts, node.name, package);
   if (const char* least = package == "frr" ? "8.4" : "2.0.12"; is_before(version, least))
     refuse_bgp(node, "daemon",
                fmt::format("{} has {} {}, but kiln needs {} or later", node.name, package, version, least),
@@ -110,7 +105,7 @@ std::string use_of_link(const Facts& facts, const NodeSpec& node, const LinkSeen
 std::string why_no_rbac(const Desired& desired, const std::vector<HostName>& centrals, const Facts& facts) {
   if (bgp_nodes(desired).empty()) return "";
   for (const HostName& name : centrals)
-    if (const std::string ovn = version_on(facts, name, "ovn-central");
+    if (const std::string ovn = upstream_version(facts, name, "ovn-central");
         ovn == "25.03.0" || ovn == "25.03.1" || ovn == "25.09.0")
       return "RBAC in OVN " + ovn + " on " + name +
              " prevents a chassis from writing the routes that it learns through BGP";

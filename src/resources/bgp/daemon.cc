@@ -1,10 +1,10 @@
 #include <algorithm>
 
 #include "base/text.h"
-#include "base/version.h"
 #include "catalog/catalog.h"
 #include "resources/bgp/bgp.h"
 #include "resources/bgp/seen.h"
+#include "resources/central/rollout.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
 #include "resources/ids.h"
@@ -39,9 +39,8 @@ class BgpDaemon : public Resource {
         package_{bgp_package(node, context.facts)},
         header_(file_header(context.desired.cluster.name, id().text())),
         adopts_(context.desired.cluster.adopt) {
-    const auto* package = context.facts.seen<PackageSeen>(host(), package_);
     text_ = bgp_configuration(context.desired.cluster.name, node, asn,
-                              package ? upstream_version(package->version) : "");
+                              upstream_version(context.facts, host(), package_.package));
     if (const auto* last = context.facts.seen<FileSeen>(host(), last_bgp_configuration(daemon_)))
       text_ = keep_helper_mode(std::move(text_), node.bgp, last->content);
   }

@@ -7,6 +7,7 @@
 #include "resources/central/rbac.h"
 #include "resources/context.h"
 #include "resources/kinds.h"
+#include "resources/nb/rows.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
 
@@ -149,10 +150,7 @@ class Listener : public Resource {
     const ovsdb::Where where = ovsdb::by_uuid(*uuid);
     ovsdb::Transaction transaction{
         ovsdb::Update{"Connection", where, {{"target", target_}, {"inactivity_probe", probe_ms_}}},
-        ovsdb::Mutate{"Connection",
-                      where,
-                      {{"external_ids", "delete", ovsdb::Value(kOwnerKey)},
-                       {"external_ids", "insert", ovsdb::Value::string_map({{kOwnerKey, mark_}})}}}};
+        ovsdb::Mutate{"Connection", where, set_record(kOwnerKey, mark_)}};
     if (has_role_ && change.touches("read_only"))
       transaction.push_back(ovsdb::Update{"Connection", where, {{"read_only", false}}});
     else if (change.touches("read_only") || change.touches("role"))

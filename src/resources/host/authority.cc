@@ -279,9 +279,9 @@ Result<pki::Certificate> KnownAuthority::certificate() const {
   return pki::read_certificate(pem);
 }
 
-std::vector<pki::Certificate> KnownAuthority::being_replaced_on(const HostName& host) const {
+std::string KnownAuthority::also_on(const HostName& host) const {
   const auto found = also.find(host);
-  return found == also.end() ? Certificates{} : certificates_in(found->second);
+  return found == also.end() ? "" : found->second;
 }
 
 FileLook authority_look(const CaSpec& ca) {

@@ -44,8 +44,8 @@ struct KnownAuthority {
   /// `pem` is that one.
   std::optional<RenewAuthority> renewal;
 
-  /// The CAs that the host keeps trusting only until the current rotation ends.
-  std::vector<pki::Certificate> being_replaced_on(const HostName& host) const;
+  /// The CAs, as PEM, that the host keeps trusting only until the current rotation ends.
+  std::string also_on(const HostName& host) const;
   bool rotates() const { return replaces || !also.empty(); }
   bool is_new_to_some() const { return rotates() || unknown_to_some; }
   /// The one that issues; not_found where there is none.

@@ -197,8 +197,9 @@ class CertificateResource : public Resource {
     };
     if (const auto authority = authority_->certificate(); authority && has_issued(*authority))
       return "the authority of " + cluster_;
-    return std::ranges::any_of(authority_->being_replaced_on(host()), has_issued) ? kReplacedAuthority
-                                                                                  : "another authority";
+    return std::ranges::any_of(certificates_in(authority_->also_on(host())), has_issued)
+               ? kReplacedAuthority
+               : "another authority";
   }
 
   std::string daemon_;

@@ -42,10 +42,9 @@ bool accepts_clients(const Facts& facts, const HostName& host, Database database
 }
 
 bool stops_trusting_a_ca(const Context& context, const HostName& host) {
-  std::string kept = pki::bundle(authority_in(context)->pem, context.desired.ca.anchors);
-  if (const auto also = authority_in(context)->also.find(host); also != authority_in(context)->also.end())
-    kept = pki::bundle(kept, also->second);
-  const std::vector<pki::Certificate> wanted = certificates_in(kept);
+  const std::string kept = pki::bundle(authority_in(context)->pem, context.desired.ca.anchors);
+  const std::vector<pki::Certificate> wanted =
+      certificates_in(pki::bundle(kept, authority_in(context)->also_on(host)));
   return std::ranges::any_of(trusted_by(context.facts, host), [&](const pki::Certificate& trusted) {
     return std::ranges::count(wanted, trusted.public_key, &pki::Certificate::public_key) == 0;
   });

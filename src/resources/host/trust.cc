@@ -89,18 +89,13 @@ std::string with_others(const std::string& cluster, const std::vector<pki::Certi
          (names.empty() ? "" : ", and " + join({names.begin(), names.end()}, ", "));
 }
 
-std::string also_on(const KnownAuthority& authority, const HostName& host) {
-  const auto found = authority.also.find(host);
-  return found == authority.also.end() ? "" : found->second;
-}
-
 class Trust : public Resource {
  public:
   Trust(const Context& context, const NodeSpec& node)
       : Resource(trust_id(node.name), node.name, node.places.self),
         authority_look_{kController, authority_look(context.desired.ca)},
         authority_(authority_in(context)),
-        also_(also_on(*authority_in(context), node.name) + context.desired.ca.anchors),
+        also_(authority_in(context)->also_on(node.name) + context.desired.ca.anchors),
         cluster_(context.desired.cluster.name),
         serves_(context.placement.has(node.name, "central") ||
                 context.facts.seen(node.name, FileLook{kNorthboundTrustPath})),
@@ -179,7 +174,7 @@ class Trust : public Resource {
     if (!pki::has_same_certificates(trusted, pki::normalised(trusted))) return "another authority";
     std::vector<pki::Certificate> others = certificates_in(trusted);
     if (!others.empty() &&
-        std::ranges::count(authority_->being_replaced_on(host()), others.front().fingerprint,
+        std::ranges::count(certificates_in(authority_->also_on(host())), others.front().fingerprint,
                            &pki::Certificate::fingerprint) > 0 &&
         !trusts_new_authority(others))
       return kReplacedAuthority;

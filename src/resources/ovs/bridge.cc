@@ -383,10 +383,7 @@ class Bridge : public Resource {
       transaction.push_back(ovsdb::Update{"Bridge", where, std::move(row)});
     }
     if (change.touches(kOwnerKey))
-      transaction.push_back(ovsdb::Mutate{"Bridge",
-                                          where,
-                                          {{"external_ids", "delete", ovsdb::Value(kOwnerKey)},
-                                           {"external_ids", "insert", ovsdb::Value::strings(mark())}}});
+      transaction.push_back(ovsdb::Mutate{"Bridge", where, set_record(kOwnerKey, mark_)});
     const ovsdb::Row& bridge = facts.seen<RowsSeen>(host(), bridges_look())->rows().at(uuid);
     for (const auto& [name, port] : marked_ports(facts, bridge))
       empty_port_columns(change, port, name, transaction);

@@ -29,6 +29,7 @@
 #include "resources/context.h"
 #include "resources/ids.h"
 #include "resources/kinds.h"
+#include "resources/nb/rows.h"
 #include "resources/ovs/cms_options.h"
 #include "resources/ovs/plugged.h"
 #include "resources/ovs/rows.h"
@@ -68,9 +69,7 @@ std::vector<std::string> recorded_elements(const ovsdb::Value& ids, const std::s
 
 /// Sets a key, or deletes it if the value is empty.
 void set_external_id(ovsdb::Mutate& mutate, const std::string& key, const std::string& value) {
-  mutate.mutations.push_back({"external_ids", "delete", ovsdb::Value(key)});
-  if (!value.empty())
-    mutate.mutations.push_back({"external_ids", "insert", ovsdb::Value::string_map({{key, value}})});
+  for (ovsdb::Mutation& one : set_record(key.c_str(), value)) mutate.mutations.push_back(std::move(one));
 }
 
 class ChassisOptions : public Resource {

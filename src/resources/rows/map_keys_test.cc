@@ -8,7 +8,7 @@ namespace kiln::resources::map_keys_test {
 namespace {
 
 const ResourceId kId = logical_switch_id("ls1");
-const ResourceId kPort = logical_switch_port_id("ls1/vm1");
+const ResourceId kPort{"logical-switch-port", "ls1/vm1"};
 const ResourceId kAcl{"acl", "web/http"};
 
 /// The switch of the file, and what its row holds and notes.
