@@ -48,11 +48,6 @@ RowsLook router_port_status_look() {
   return {Database::northbound, "Logical_Router_Port", {"status"}};
 }
 
-const ovsdb::Row* row_in(const ovsdb::Table& rows, const Uuid& uuid) {
-  const auto found = rows.find(uuid);
-  return found == rows.end() ? nullptr : &found->second;
-}
-
 /// The physnets in a value of ovn-bridge-mappings for whose bridge `exists` is true.
 template <typename Exists>
 std::set<std::string> mapped_physnets(const std::string& mappings, const Exists& exists) {
@@ -108,7 +103,7 @@ Bindings read_bindings(const Context& context) {
   std::map<std::string, std::string> bound;
   for (const auto& [uuid, row] : bindings->rows())
     if (const auto on = column(row, "chassis").as_uuid())
-      if (const ovsdb::Row* host = row_in(chassis->rows(), *on))
+      if (const ovsdb::Row* host = resources::find_row(chassis, *on))
         bound.emplace(text_in(row, "logical_port"), text_in(*host, "name"));
   return bound;
 }
@@ -122,7 +117,7 @@ std::optional<std::string> active_of_port(const Context& context, const Uuid& uu
   if (const Bindings& bindings = live_bindings(context)) return bound_to(*bindings, "cr-" + name);
   const auto* ports = context.facts.seen<RowsSeen>(kCluster, router_port_status_look());
   if (ports == nullptr || std::ranges::count(ports->lacking().columns, "status") > 0) return std::nullopt;
-  const ovsdb::Row* port = row_in(ports->rows(), uuid);
+  const ovsdb::Row* port = resources::find_row(ports, uuid);
   if (port == nullptr || never_had_northd(context.facts)) return std::nullopt;
   return column(*port, "status").at("hosting-chassis").value_or("");
 }

@@ -33,6 +33,12 @@ inline const RowsLook& switch_ports_look() {
 }
 /// The rows that were seen by it; null if they are not known or the database is not there.
 const RowsSeen* rows_seen(const Facts& facts, const RowKind& kind);
+/// Null if `rows` is, or if it lacks the row.
+inline const ovsdb::Row* find_row(const RowsSeen* rows, const Uuid& uuid) {
+  if (rows == nullptr) return nullptr;
+  const auto found = rows->rows().find(uuid);
+  return found == rows->rows().end() ? nullptr : &found->second;
+}
 
 /// All northbound rows that were read. The facts must outlive the result.
 rows::Overlay northbound_rows(const Facts& facts);

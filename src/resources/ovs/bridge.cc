@@ -260,12 +260,11 @@ class Bridge : public Resource {
   std::map<std::string, Uuid> held_ports(const Facts& facts, const ovsdb::Row& bridge) const {
     std::map<std::string, Uuid> held;
     const auto* ports = facts.seen<RowsSeen>(host(), ports_look());
-    if (!ports) return held;
     for (const Uuid& uuid : column(bridge, "ports").as_uuids()) {
-      const auto port = ports->rows().find(uuid);
-      if (port == ports->rows().end()) continue;
-      const std::string name = column(port->second, "name").as_string().value_or("");
-      const bool marked = column(port->second, "external_ids").at(kOwnerKey) == mark_;
+      const ovsdb::Row* port = find_row(ports, uuid);
+      if (!port) continue;
+      const std::string name = column(*port, "name").as_string().value_or("");
+      const bool marked = column(*port, "external_ids").at(kOwnerKey) == mark_;
       const bool is_wanted = name == spec_.port_name() || std::ranges::count(spec_.bond.interfaces, name) > 0;
       if (name != spec_.name && (marked || is_wanted)) held.emplace(name, uuid);
     }

@@ -84,10 +84,10 @@ PortMove::PortMove(const Context& context, const WorkloadSpec& workload, const R
   const auto uuids = owned.wanted().find(port.key());
   if (ports == nullptr || uuids == owned.wanted().end() || uuids->second.empty()) return;
   row_ = uuids->second.front();
-  const auto row = ports->rows().find(row_);
-  if (row == ports->rows().end()) return;
-  const std::optional<std::string> request = column(row->second, "options").at(kRequestedChassis);
-  const std::optional<std::string> mover = column(row->second, "external_ids").at(kMoveKey);
+  const ovsdb::Row* row = find_row(ports, row_);
+  if (row == nullptr) return;
+  const std::optional<std::string> request = column(*row, "options").at(kRequestedChassis);
+  const std::optional<std::string> mover = column(*row, "external_ids").at(kMoveKey);
   is_unfinished_ = mover.has_value();
   if (is_unfinished_) {
     requested_ = split(request.value_or(""), ',');
@@ -97,8 +97,7 @@ PortMove::PortMove(const Context& context, const WorkloadSpec& workload, const R
   const auto* chassis = context.facts.seen<RowsSeen>(kCluster, chassis_look());
   const bool is_pinned = has_own_request_ || (request && !is_unfinished_);
   if (!holder || context.desired.mode() != Mode::hosts || chassis == nullptr || is_pinned ||
-      !port.text("type").empty() || context.node(to_).drained() ||
-      column(row->second, "name").as_string() != port_)
+      !port.text("type").empty() || context.node(to_).drained() || column(*row, "name").as_string() != port_)
     return;
   if (chassis->names().contains(*holder))
     from_ = *holder;
@@ -155,9 +154,9 @@ void make_abandoned_moves(const Context& context, Resources& resources) {
   const auto& wanted = rows_in(context, catalog::logical_switch_port()).wanted();
   for (const auto& [key, uuids] : std::map(wanted.begin(), wanted.end()))
     for (const Uuid& uuid : uuids) {
-      const auto row = ports->rows().find(uuid);
-      if (row == ports->rows().end() || in_use.contains(key)) continue;
-      if (const auto workload = column(row->second, "external_ids").at(kMoveKey))
+      const ovsdb::Row* row = find_row(ports, uuid);
+      if (row == nullptr || in_use.contains(key)) continue;
+      if (const auto workload = column(*row, "external_ids").at(kMoveKey))
         by_workload[*workload].emplace_back(end_move(
             uuid, *workload, requests_chassis(context.desired.find(catalog::logical_switch_port(), key))));
     }

@@ -48,11 +48,10 @@ class UnwantedBridge : public Resource {
 
   Observation observe(const Facts& facts) const override {
     if (auto why = why_unknown(facts, probes())) return Unknown{*why};
-    const auto* bridges = facts.seen<RowsSeen>(host(), bridges_look());
-    if (!bridges || !bridges->rows().contains(row_)) return Absent{};
-    const ovsdb::Row& bridge = bridges->rows().at(row_);
+    const ovsdb::Row* bridge = find_row(facts.seen<RowsSeen>(host(), bridges_look()), row_);
+    if (!bridge) return Absent{};
     if (const auto* ports = facts.seen<RowsSeen>(host(), ports_look()))
-      if (const auto others = foreign_ports(*ports, bridge, cluster_); !others.empty())
+      if (const auto others = foreign_ports(*ports, *bridge, cluster_); !others.empty())
         return Foreign{"bridge " + name_ + " on " + host() + " has unmanaged ports: " + join(others, ", ") +
                        "; remove them first"};
     return State{{"bridge", name_}};
@@ -112,13 +111,13 @@ std::vector<std::string> foreign_ports(const RowsSeen& ports, const ovsdb::Row& 
 
 std::optional<Uuid> port_of_bridge(const Facts& facts, const HostName& host, const Uuid& bridge,
                                    const std::string& name) {
-  const auto* bridges = facts.seen<RowsSeen>(host, bridges_look());
+  const ovsdb::Row* row = find_row(facts.seen<RowsSeen>(host, bridges_look()), bridge);
   const auto* ports = facts.seen<RowsSeen>(host, ports_look());
-  if (!bridges || !ports || !bridges->rows().contains(bridge)) return std::nullopt;
-  for (const Uuid& uuid : column(bridges->rows().at(bridge), "ports").as_uuids())
-    if (const auto port = ports->rows().find(uuid);
-        port != ports->rows().end() && (column(port->second, "name").as_string() == name ||
-                                        interfaces_of_port(facts, host, port->second).contains(name)))
+  if (!row) return std::nullopt;
+  for (const Uuid& uuid : column(*row, "ports").as_uuids())
+    if (const ovsdb::Row* port = find_row(ports, uuid);
+        port &&
+        (column(*port, "name").as_string() == name || interfaces_of_port(facts, host, *port).contains(name)))
       return uuid;
   return std::nullopt;
 }

@@ -55,11 +55,10 @@ class UnwantedWorkload : public Resource {
   }
   Observation observe(const Facts& facts) const override {
     if (auto why = why_unknown(facts, probes())) return Unknown{*why};
-    const auto* rows = facts.seen<RowsSeen>(host(), ports_look());
-    if (rows == nullptr || !rows->rows().contains(left_.port)) return Absent{};
-    const ovsdb::Row& row = rows->rows().at(left_.port);
-    if (std::string why = protection(row); !why.empty() && !is_moving()) return Foreign{std::move(why)};
-    return State{{"port", column(row, "name").as_string().value_or("")}};
+    const ovsdb::Row* row = find_row(facts.seen<RowsSeen>(host(), ports_look()), left_.port);
+    if (row == nullptr) return Absent{};
+    if (std::string why = protection(*row); !why.empty() && !is_moving()) return Foreign{std::move(why)};
+    return State{{"port", text_in(*row, "name")}};
   }
 
   /// The row is deleted last: while it exists, the next plan finds an interrupted run and finishes it.

@@ -163,16 +163,13 @@ void add_move(const GatewayMove& move, ovsdb::Transaction& transaction) {
 /// A server that has not read the new configuration yet would otherwise move the gateways back.
 ovsdb::Transaction tell_servers(const Facts& facts, const network::ProviderGateways& gateways) {
   const RowsSeen* const records = rows_seen(facts, catalog::dns());
-  const auto row_with = [&](const Uuid& uuid) {
-    return records != nullptr && records->rows().contains(uuid) ? &records->rows().at(uuid) : nullptr;
-  };
   ovsdb::Transaction transaction;
-  const ovsdb::Row* const row = row_with(PublishedSettings::row_uuid());
+  const ovsdb::Row* const row = find_row(records, PublishedSettings::row_uuid());
   if (const std::optional<PublishedSettings> published = PublishedSettings::read(row))
     transaction = {
         rows::unchanged(catalog::dns().table, PublishedSettings::row_uuid(), *row, {"external_ids"}),
         published->with_gateways(gateways).write(row)};
-  if (row_with(api_sequence::row_uuid()) != nullptr)
+  if (find_row(records, api_sequence::row_uuid()) != nullptr)
     transaction.emplace_back(api_sequence::replace("apply-gateways", false));
   return transaction;
 }

@@ -75,8 +75,7 @@ struct FilteringRows {
     std::string matches;
     for (const Uuid& acl : column(row, "acls").as_uuids()) {
       why[acl] = reason;
-      if (acls != nullptr && acls->rows().contains(acl))
-        matches += column(acls->rows().at(acl), "match").as_string().value_or("") + ' ';
+      if (const ovsdb::Row* seen = find_row(acls, acl)) matches += text_in(*seen, "match") + ' ';
     }
     // OVN ignores an ACL whose match names a missing set. A longer name with the same start only keeps more.
     for (const RowKind* kind : {&catalog::address_set(), &catalog::port_group()})

@@ -239,8 +239,8 @@ Uuid uuid_of(const Context& context, const RowSpec& spec) {
 Uuid fresh_uuid(const Facts& facts, const RowKind& kind, const std::string& mark) {
   const RowsSeen* rows = rows_seen(facts, kind);
   const auto is_of_another = [&](const Uuid& uuid) {
-    const auto row = rows ? rows->rows().find(uuid) : ovsdb::Table::const_iterator{};
-    return rows && row != rows->rows().end() && column(row->second, "external_ids").at(kOwnerKey) != mark;
+    const ovsdb::Row* row = find_row(rows, uuid);
+    return row && column(*row, "external_ids").at(kOwnerKey) != mark;
   };
   Uuid uuid = row_uuid(mark);
   for (int turn = 2; is_of_another(uuid); ++turn) uuid = row_uuid(mark + '#' + std::to_string(turn));

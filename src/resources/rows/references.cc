@@ -17,22 +17,17 @@
 namespace kiln::resources {
 namespace {
 
-const ovsdb::Row* referenced_row(const References& references, const Uuid& uuid, const Facts& facts) {
-  const RowsSeen* rows = rows_seen(facts, *references.kind);
-  return rows != nullptr && rows->rows().contains(uuid) ? &rows->rows().at(uuid) : nullptr;
-}
-
 /// For a reference that the configuration does not have.
 bool is_reference_removed(const References& references, const Uuid& uuid, const Facts& facts) {
   if (references.kept.contains(uuid)) return false;
-  const ovsdb::Row* row = referenced_row(references, uuid, facts);
+  const ovsdb::Row* row = find_row(rows_seen(facts, *references.kind), uuid);
   return (row != nullptr && is_of(*row, references.cluster)) ||
          (references.single && !references.keys.empty());
 }
 
 /// A row without a name is called by its mark.
 std::string referenced_name(const References& references, const Uuid& uuid, const Facts& facts) {
-  const ovsdb::Row* row = referenced_row(references, uuid, facts);
+  const ovsdb::Row* row = find_row(rows_seen(facts, *references.kind), uuid);
   if (row == nullptr) return uuid.text();
   const char* const name_column = references.kind->name_column;
   if (name_column[0] != '\0') return column(*row, name_column).as_string().value_or("");

@@ -198,8 +198,8 @@ class UnwantedRow : public Resource {
     const RowsSeen* rows = rows_seen(facts, below);
     std::size_t others = 0;
     for (const Uuid& uuid : column(rows_seen(facts, kind_)->rows().at(uuid_), below.held_in).as_uuids()) {
-      const auto found = rows ? rows->rows().find(uuid) : ovsdb::Table::const_iterator{};
-      if (!rows || found == rows->rows().end() || !is_of(found->second, cluster_)) ++others;
+      const ovsdb::Row* row = find_row(rows, uuid);
+      if (!row || !is_of(*row, cluster_)) ++others;
     }
     return others;
   }
