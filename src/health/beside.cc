@@ -26,15 +26,6 @@ bool is_container_port(const Facts& facts, const HostName& host, const std::stri
   return interface != nullptr && column(*interface, "external_ids").at(kContainerKey).has_value();
 }
 
-const RowsLook& acls_look() {
-  return look_of(catalog::acl());
-}
-const RowsLook& dhcp_options_look() {
-  return look_of(catalog::dhcp_options());
-}
-const RowsLook& port_groups_look() {
-  return look_of(catalog::port_group());
-}
 RowsLook routers_look() {
   return {Database::northbound, "Logical_Router", {"external_ids", "name"}};
 }
@@ -66,10 +57,6 @@ std::string in_short(const std::string& text, std::size_t most = 80) {
 }
 constexpr std::size_t kLongestAcl = 120;
 
-std::string row_name(const ovsdb::Row& row) {
-  return column(row, "name").as_string().value_or("");
-}
-
 class Neighbours {
  public:
   explicit Neighbours(const Context& context)
@@ -80,7 +67,7 @@ class Neighbours {
     add_ports();
     add_acls();
     for (const auto& [uuid, row] : rows_of(routers_look()))
-      if (!is_of(row, cluster_) && !is_of(row, kApiOwner)) add("logical router", row_name(row), false);
+      if (!is_of(row, cluster_) && !is_of(row, kApiOwner)) add("logical router", text_in(row, "name"), false);
     for (const NodeSpec* node : context_.desired.nodes_in_file_order()) add_bridges(*node);
     std::ranges::sort(beside_, [](const Beside& a, const Beside& b) {
       return std::tie(a.kind, a.text) < std::tie(b.kind, b.text);
@@ -125,7 +112,7 @@ class Neighbours {
   }
 
   void add_acls() {
-    for (const auto& [uuid, row] : rows_of(acls_look())) {
+    for (const auto& [uuid, row] : rows_of(look_of(catalog::acl()))) {
       if (is_of(row, cluster_) || is_of(row, kApiOwner)) continue;
       const network::Row* held = model_.find(catalog::switch_acl(), uuid);
       if (held == nullptr) held = model_.find(catalog::acl(), uuid);
@@ -143,24 +130,24 @@ class Neighbours {
       for (const Uuid& uuid : column(row, of.name).as_uuids())
         if (const ovsdb::Table& rows = rows_of(of.rows());
             !is_ours(rows, uuid) && !(rows.contains(uuid) && is_of(rows.at(uuid), kApiOwner)))
-          add(of.kind, "on " + row_name(row) + ": " + of.does, true,
-              of.may_stop ? logical_switch_id(row_name(row)) : ResourceId{});
+          add(of.kind, "on " + text_in(row, "name") + ": " + of.does, true,
+              of.may_stop ? logical_switch_id(text_in(row, "name")) : ResourceId{});
   }
 
   void add_switches() {
     for (const auto& [uuid, row] : rows_of(switches_look())) {
       if (is_of(row, kApiOwner)) continue;
       if (!is_of(row, cluster_)) {
-        add("logical switch", row_name(row), false);
+        add("logical switch", text_in(row, "name"), false);
         continue;
       }
       add_columns(row, kOfSwitches);
       const RowKind& kind = catalog::logical_switch();
-      const RowSpec* spec = context_.desired.find(kind, row_name(row));
+      const RowSpec* spec = context_.desired.find(kind, text_in(row, "name"));
       const State kilns = rows::seen_keys(spec ? *spec : RowSpec(kind), row);
       for (const auto& [key, value] : column(row, "other_config").as_string_map())
         if (!kilns.contains("other_config:" + key))
-          add("other_config key", "on " + row_name(row) + ": " + in_short(key + " = " + value), true);
+          add("other_config key", "on " + text_in(row, "name") + ": " + in_short(key + " = " + value), true);
     }
   }
 
@@ -206,10 +193,11 @@ std::vector<Probe> probes_of_beside(const Desired& desired, const Placement& pla
       probes.insert(probes.end(), {{node->name, bridges_look()}, {node->name, ports_look()}});
   if (!manages_rows(desired, placement)) return probes;
   for (const RowsLook& look :
-       {switches_look(), switch_ports_look(), acls_look(), global_options_look(), port_groups_look(),
-        dhcp_options_look(), routers_look(), look_of(catalog::copp()), look_of(catalog::dns()),
-        look_of(catalog::forwarding_group()), look_of(catalog::load_balancer()),
-        look_of(catalog::load_balancer_group()), look_of(catalog::mirror()), look_of(catalog::qos())})
+       {switches_look(), switch_ports_look(), look_of(catalog::acl()), global_options_look(),
+        look_of(catalog::port_group()), look_of(catalog::dhcp_options()), routers_look(),
+        look_of(catalog::copp()), look_of(catalog::dns()), look_of(catalog::forwarding_group()),
+        look_of(catalog::load_balancer()), look_of(catalog::load_balancer_group()),
+        look_of(catalog::mirror()), look_of(catalog::qos())})
     probes.push_back({kCluster, look});
   return probes;
 }

@@ -67,10 +67,6 @@ SwitchPlace place_in_switch(const Facts& facts, const NodeSpec& node, const std:
   return bridge ? SwitchPlace{&port->second, &bridge->second} : SwitchPlace{};
 }
 
-std::string name_of(const ovsdb::Row& row) {
-  return column(row, "name").as_string().value_or("");
-}
-
 /// Whose port a link is: of a bridge, bond or VRF of the kernel, of a bond of Open vSwitch, or of a bridge of
 /// it that is none of the file's and none of kiln's; "" for nobody's.
 std::string owner_of(const Context& context, const NodeSpec& node, const LinkSeen& link) {
@@ -78,9 +74,11 @@ std::string owner_of(const Context& context, const NodeSpec& node, const LinkSee
   const auto [port, bridge] = place_in_switch(context.facts, node, link.name);
   if (!bridge) return "";
   // An interface has one row: as long as a bond has it no other port can, not even one of the same bridge.
-  if (name_of(*port) != link.name && !is_of(*port, context.desired.cluster.name)) return name_of(*port);
-  const bool ours = node.bridges.contains(name_of(*bridge)) || is_of(*bridge, context.desired.cluster.name);
-  return ours ? "" : name_of(*bridge);
+  if (text_in(*port, "name") != link.name && !is_of(*port, context.desired.cluster.name))
+    return text_in(*port, "name");
+  const bool ours =
+      node.bridges.contains(text_in(*bridge, "name")) || is_of(*bridge, context.desired.cluster.name);
+  return ours ? "" : text_in(*bridge, "name");
 }
 
 /// The name of the link that has kiln's end of the SSH connection, if the port is below it and would be taken
@@ -91,7 +89,7 @@ std::string carrier_over(const Context& context, const NodeSpec& node, const Bri
   if (!carrier) return {};
   if (host.links_below(host.ssh_address).contains(port)) return carrier->name;
   const ovsdb::Row* row = place_in_switch(context.facts, node, port).bridge;
-  return row && name_of(*row) == carrier->name && carrier->name != bridge.name ? carrier->name : "";
+  return row && text_in(*row, "name") == carrier->name && carrier->name != bridge.name ? carrier->name : "";
 }
 
 /// Links that carry nothing and are nobody's port.

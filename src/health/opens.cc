@@ -199,7 +199,7 @@ class Guard {
     if (!seen) return;
     for (const OtherServerSeen& other : seen->others) {
       if (Target::is_of_this_host(other.address)) continue;
-      for (const Database database : {Database::northbound, Database::southbound, Database::open_vswitch}) {
+      for (const Database database : kDatabases) {
         const std::string name(schema_name(database));
         const bool serves = std::ranges::find(other.databases, name) != other.databases.end();
         if (!serves && !other.databases.empty()) continue;

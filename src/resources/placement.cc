@@ -51,11 +51,10 @@ const NodeSpec* next_central(const std::vector<const NodeSpec*>& candidates,
 }
 
 bool holds_standalone(const std::string& node, const Facts& facts) {
-  return std::ranges::any_of(
-      std::initializer_list<Database>{Database::northbound, Database::southbound}, [&](Database database) {
-        const auto* file = facts.seen<DatabaseFileSeen>(node, DatabaseFileLook{database});
-        return file && !file->clustered;
-      });
+  return std::ranges::any_of(kClustered, [&](Database database) {
+    const auto* file = facts.seen<DatabaseFileSeen>(node, DatabaseFileLook{database});
+    return file && !file->clustered;
+  });
 }
 
 /// Of those that came by themselves none goes by itself: its rows may be the only ones.

@@ -273,7 +273,7 @@ class SshLink : public HostLink {
   /// runs: with its own arguments those of the user's ssh_config would be set up, too (ClearAllForwardings).
   bool forward_databases() {
     std::vector<std::string> command = {"ssh", "-F", "none", "-S", control_, "-O", "forward"};
-    for (const Database database : {Database::northbound, Database::southbound, Database::open_vswitch})
+    for (const Database database : kDatabases)
       command.insert(command.end(),
                      {"-L", forwarded_socket(database) + ':' + std::string(socket_path(database))});
     command.insert(command.end(), {"--", target_.address});

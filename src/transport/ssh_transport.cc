@@ -308,13 +308,13 @@ class RealTransport : public Transport {
             name, looks,
             "the host's shell exited early: " + why_failed(last_words(ended->errors), ended->exit_code));
       facts.merge(read_look_output(name, script, nonce, ended->output));
-      for (const Database database : {Database::northbound, Database::southbound, Database::open_vswitch})
+      for (const Database database : kDatabases)
         running[database] =
             ended->output.find(nonce + " server-" + std::string(short_name(database))) != std::string::npos;
     }
     for (const auto& [database, link] : host.databases)
       if (link.is_open()) running[database] = true;
-    for (const Database database : {Database::northbound, Database::southbound, Database::open_vswitch})
+    for (const Database database : kDatabases)
       look_at_database(host, name, database, running[database], looks, timeout, facts);
     return facts;
   }
