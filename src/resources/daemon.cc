@@ -58,6 +58,14 @@ std::string state_of(const UnitSeen& unit, bool drained) {
 
 }  // namespace
 
+void Daemon::add_tls(const std::string& prefix, const std::string& holder, const std::string& trust) {
+  const std::string key = key_path(holder);
+  const std::string certificate = certificate_path(holder);
+  options.insert(options.end(),
+                 {prefix + "key=" + key, prefix + "cert=" + certificate, prefix + "ca-cert=" + trust});
+  arguments.insert({"--private-key=" + key, "--certificate=" + certificate, "--ca-cert=" + trust});
+}
+
 std::string Daemon::environment() const {
   return file_header(cluster, resource) + std::string(kOptionsVariable) + '"' + join(options, " ") + "\"\n";
 }

@@ -25,6 +25,9 @@ struct Daemon {
   std::string cluster;
   std::string resource;  ///< for the files' headers
 
+  /// Gives it the key and certificate of `holder` and the CAs in `trust`, by options that begin with
+  /// `prefix`.
+  void add_tls(const std::string& prefix, const std::string& holder, const std::string& trust);
   std::string environment() const;                                    ///< content of the EnvironmentFile
   std::string drop_in() const;                                        ///< content of the drop-in
   std::string arguments_path() const { return unit + " arguments"; }  ///< the attribute that has them

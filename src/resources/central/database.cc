@@ -10,6 +10,7 @@
 #include "resources/central/trace.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
+#include "resources/daemon_status.h"
 #include "resources/host/authority.h"
 #include "resources/host/disk.h"
 #include "resources/kinds.h"
@@ -350,9 +351,8 @@ class DatabaseMember : public Resource {
   /// due to I/O error". Only a start makes it work again, or says that its file is no good (facts). Of one
   /// that does not run, or does not answer, others tell.
   const char* status(const Facts& facts) const {
-    const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{daemon_.unit});
     const auto* file = facts.seen<DatabaseFileSeen>(host(), DatabaseFileLook{database_});
-    if (!unit || unit->active_state != "active" || members_.left.contains(host())) return kWorks;
+    if (!is_active(facts, host(), daemon_.unit) || members_.left.contains(host())) return kWorks;
     if (!file || !file->clustered || !file->refused.empty() || file->local_address != local_address_)
       return kWorks;
     if (const auto* raft = facts.seen<RaftSeen>(host(), RaftLook{database_}))

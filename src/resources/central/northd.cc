@@ -30,13 +30,9 @@ Daemon northd_daemon(const Context& context, const NodeSpec& node) {
   daemon.drained = node.drained();
   // The package's own command stops the database servers too, and with them a member of each RAFT cluster.
   daemon.stop_command = "/usr/share/ovn/scripts/ovn-ctl stop_northd --no-monitor --ovn-manage-ovsdb=no";
-  daemon.options = {"--ovn-northd-nb-db=" + nb, "--ovn-northd-sb-db=" + sb,
-                    "--ovn-northd-ssl-key=" + key_path(kNorthdName),
-                    "--ovn-northd-ssl-cert=" + certificate_path(kNorthdName),
-                    std::string("--ovn-northd-ssl-ca-cert=") + kTrustPath};
-  daemon.arguments = {"--ovnnb-db=" + nb, "--ovnsb-db=" + sb, "--private-key=" + key_path(kNorthdName),
-                      "--certificate=" + certificate_path(kNorthdName),
-                      std::string("--ca-cert=") + kTrustPath};
+  daemon.options = {"--ovn-northd-nb-db=" + nb, "--ovn-northd-sb-db=" + sb};
+  daemon.arguments = {"--ovnnb-db=" + nb, "--ovnsb-db=" + sb};
+  daemon.add_tls("--ovn-northd-ssl-", kNorthdName, kTrustPath);
   // ovn-ctl(8) hands on no number of threads that is one.
   daemon.watched = {"--n-threads="};
   if (const int threads = context.desired.central.northd_threads; threads > 1) {
@@ -49,8 +45,7 @@ Daemon northd_daemon(const Context& context, const NodeSpec& node) {
 /// ovn-central.service, which is started with ovn-northd, starts the node's servers too (Requires=), whatever
 /// file there is: unless they run, it waits for what becomes of them.
 Need need_of_own(const Context& context, const NodeSpec& node, Database database) {
-  const auto* server = context.facts.seen<UnitSeen>(node.name, UnitLook{std::string(server_unit(database))});
-  const bool runs = server && server->active_state == "active" &&
+  const bool runs = is_active(context.facts, node.name, std::string(server_unit(database))) &&
                     context.memberships.at(database).addresses.contains(node.name);
   return {database_id(node.name, database),
           "the database must be set up first, because ovn-central.service starts its server", runs};

@@ -30,8 +30,6 @@ const char* certificate_name(Database database) {
 
 Daemon server_daemon(const Context& context, const NodeSpec& node, Database database) {
   const std::string db = "--db-" + std::string(short_name(database));
-  const std::string tls = "--ovn-" + std::string(short_name(database)) + "-db-ssl-";
-  const std::string name = certificate_name(database);
   const std::string address = bracketed(node.address);
   Daemon daemon;
   daemon.unit = server_unit(database);
@@ -43,12 +41,11 @@ Daemon server_daemon(const Context& context, const NodeSpec& node, Database data
       // With a remote address ovn-ctl neither creates a cluster nor converts the schema of a running one; any
       // address does once the file exists, and the own one never has to change when members come and go.
       db + "-cluster-remote-addr=" + address, db + "-cluster-remote-proto=ssl",
-      db + "-create-insecure-remote=no", "--db-cluster-schema-upgrade=no", tls + "key=" + key_path(name),
-      tls + "cert=" + certificate_path(name), tls + "ca-cert=" + server_trust_path(database),
-      // What follows is for ovsdb-server itself, which takes the last of each.
-      "--"};
-  daemon.arguments = {"--private-key=" + key_path(name), "--certificate=" + certificate_path(name),
-                      std::string("--ca-cert=") + server_trust_path(database)};
+      db + "-create-insecure-remote=no", "--db-cluster-schema-upgrade=no"};
+  daemon.add_tls("--ovn-" + std::string(short_name(database)) + "-db-ssl-", certificate_name(database),
+                 server_trust_path(database));
+  // What follows is for ovsdb-server itself, which takes the last of each.
+  daemon.options.emplace_back("--");
   for (const std::string& argument : tls_arguments(context.desired.central.tls)) {
     daemon.options.push_back(argument);
     daemon.arguments.insert(argument);

@@ -4,6 +4,7 @@
 #include "resources/central/central.h"
 #include "resources/central/quorum_needed.h"
 #include "resources/clients/clients.h"
+#include "resources/daemon_status.h"
 #include "resources/provider/provider.h"
 #include "resources/relay/relay.h"
 #include "resources/resources.h"
@@ -83,8 +84,7 @@ class UnwantedDatabase : public Resource {
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     const auto* file = facts.seen<DatabaseFileSeen>(host(), DatabaseFileLook{database_});
     const std::string name(schema_name(database_));
-    const auto* seen = facts.seen<UnitSeen>(host(), UnitLook{unit()});
-    const bool runs = seen && seen->active_state == "active";
+    const bool runs = is_active(facts, host(), unit());
     std::vector<Step> steps;
     if (!left_ && !why_not_.empty())
       return hindered(survivors_.empty() ? Reason::last_central : Reason::not_possible,

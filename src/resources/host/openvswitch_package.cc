@@ -10,6 +10,7 @@
 #include "resources/central/central.h"
 #include "resources/central/upgrade.h"
 #include "resources/context.h"
+#include "resources/daemon_status.h"
 #include "resources/host/apt.h"
 #include "resources/kinds.h"
 #include "resources/ovs/rows.h"
@@ -135,8 +136,7 @@ class OpenVswitchPackage : public Resource {
     }
     const std::set<std::string> older = older_units(facts, host());
     const auto restarts = [&](const std::string& unit) { return is_other || older.contains(unit); };
-    const auto* runs = facts.seen<UnitSeen>(host(), UnitLook{kOpenVswitchUnit});
-    if (runs && runs->active_state == "active" && (restarts(kSwitchUnit) || restarts(kSwitchServerUnit)))
+    if (is_active(facts, host(), kOpenVswitchUnit) && (restarts(kSwitchUnit) || restarts(kSwitchServerUnit)))
       steps.push_back(reload_step(change));
     if (relay_ && restarts(kRelayUnit)) steps.push_back(relay_step(change));
     for (Step& step : steps) {

@@ -34,12 +34,7 @@ Daemon controller_daemon(const Context& context, const NodeSpec& node) {
   daemon.resource = chassis_id(node.name).text();
   daemon.of_network = true;
   daemon.drained = node.drained();
-  daemon.options = {"--ovn-controller-ssl-key=" + key_path(kControllerName),
-                    "--ovn-controller-ssl-cert=" + certificate_path(kControllerName),
-                    std::string("--ovn-controller-ssl-ca-cert=") + kTrustPath};
-  daemon.arguments = {"--private-key=" + key_path(kControllerName),
-                      "--certificate=" + certificate_path(kControllerName),
-                      std::string("--ca-cert=") + kTrustPath};
+  daemon.add_tls("--ovn-controller-ssl-", kControllerName, kTrustPath);
   return daemon;
 }
 

@@ -1,6 +1,7 @@
 #include "base/text.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
+#include "resources/daemon_status.h"
 #include "resources/kinds.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
@@ -117,8 +118,7 @@ class UnwantedOpenVswitch : public Resource {
     // Its row may be gone and the daemon not have removed the link yet, if kiln was killed in between.
     Step wait = make_step(change, "wait", "");
     // A daemon that is stopped never removes it; the link then stays until the next reboot.
-    const auto* daemon = facts.seen<UnitSeen>(host(), UnitLook{kSwitchUnit});
-    if (daemon && daemon->active_state == "active" && unwanted_link_remains(facts))
+    if (is_active(facts, host(), kSwitchUnit) && unwanted_link_remains(facts))
       wait.gates.push_back({host(), LinkGone{kIntegrationBridge}, Duration{20000}});
     add_step(steps, std::move(wait));
     Step step = make_step(change, "stop", "stop and disable Open vSwitch");

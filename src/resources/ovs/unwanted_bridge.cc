@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "resources/bgp/bgp.h"
+#include "resources/daemon_status.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/bridge_ports.h"
 #include "resources/ovs/rows.h"
@@ -66,8 +67,7 @@ class UnwantedBridge : public Resource {
     Step step = make_step(change, "remove", "delete bridge " + name_);
     const std::string unit = bridge_unit(name_);
     // A daemon that is down would leave the bridge in the kernel.
-    const auto* daemon = facts.seen<UnitSeen>(host(), UnitLook{kSwitchUnit});
-    const bool runs = daemon && daemon->active_state == "active";
+    const bool runs = is_active(facts, host(), kSwitchUnit);
     // The unit, of a bridge with an address or a port, goes first and the row last: by the row a killed run
     // is found.
     step.actions = {

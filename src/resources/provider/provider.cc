@@ -10,6 +10,7 @@
 #include "resources/central/firewall.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
+#include "resources/daemon_status.h"
 #include "resources/kinds.h"
 #include "resources/paths.h"
 #include "resources/program_copy.h"
@@ -86,8 +87,7 @@ class ProviderResource : public Resource {
       if (auto why = facts.unknown(probe.host, probe.look);
           why && !std::holds_alternative<SecretLook>(probe.look))
         return Unknown{*why};
-    if (const auto* other = facts.seen<UnitSeen>(host(), UnitLook{kOvirtProviderUnit});
-        other != nullptr && other->active_state == "active")
+    if (is_active(facts, host(), kOvirtProviderUnit))
       return Foreign{"oVirt's provider runs on " + host() +
                      ": run `systemctl disable --now ovirt-provider-ovn` there, then `kiln apply`"};
     const ProviderSeen seen = seen_in(facts);

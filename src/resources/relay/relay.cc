@@ -49,12 +49,9 @@ class RelayResource : public Resource {
                         true});
     needs_.push_back({listener_id(Database::southbound), "the database must accept TLS connections first"});
     needs_.push_back({certificate_id(node.name, kRelayName), "the relay needs its certificate"});
-    const auto serves = [&](const NodeSpec& relay) {
-      return is_serving(relay_state(context.facts, relay.name, relay.address));
-    };
-    if (!serves(node)) return;
+    if (!relay_serves(context, node)) return;
     for (const NodeSpec* other : relay_nodes(context))
-      if (!serves(*other))
+      if (!relay_serves(context, *other))
         needs_.push_back({relay_id(other->name), "relays that are down start before others restart", true});
   }
 

@@ -43,6 +43,8 @@ RelayState relay_state(const Facts& facts, const HostName& node, const std::stri
 inline bool is_serving(RelayState state) {
   return state == RelayState::unrestricted || state == RelayState::restricted;
 }
+/// True if the relay on that node serves the database.
+bool relay_serves(const Context& context, const NodeSpec& relay);
 /// What is wrong with a relay in this state, such as "is not connected to the database", or "".
 std::string relay_problem(RelayState state, bool rbac);
 

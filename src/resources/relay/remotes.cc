@@ -42,10 +42,6 @@ std::string relay_endpoint(const NodeSpec& relay) {
   return ssl_address(relay.address, kRelayPort);
 }
 
-bool relay_serves(const Context& context, const NodeSpec& relay) {
-  return is_serving(relay_state(context.facts, relay.name, relay.address));
-}
-
 bool is_host_reachable(const Context& context, const NodeSpec& node) {
   return !context.facts.unknown(node.name, HostLook{});
 }

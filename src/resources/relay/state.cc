@@ -46,6 +46,10 @@ RelayState relay_state(const Facts& facts, const HostName& node, const std::stri
   return seen->text == "not listening" ? RelayState::not_listening : RelayState::no_answer;
 }
 
+bool relay_serves(const Context& context, const NodeSpec& relay) {
+  return is_serving(relay_state(context.facts, relay.name, relay.address));
+}
+
 std::string relay_problem(RelayState state, bool rbac) {
   switch (state) {
     case RelayState::unknown:
