@@ -1,5 +1,6 @@
 #include "resources/removal.h"
 
+#include <expected>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -33,6 +34,7 @@ class RemovalResource : public Resource {
   }
 
   Steps steps(const Change& change, const Facts& /*facts*/, Random& /*random*/) const override {
+    if (removal_.hindrance) return std::unexpected(*removal_.hindrance);
     Step step = make_step(change, removal_.step, removal_.title);
     step.actions = removal_.actions;
     step.risk = removal_.risk;

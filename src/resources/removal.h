@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -9,6 +10,7 @@
 #include "model/id.h"
 #include "model/look.h"
 #include "model/plan.h"
+#include "model/reason.h"
 #include "model/state.h"
 #include "resources/resource.h"
 
@@ -27,6 +29,7 @@ struct Removal {
   std::vector<Action> actions;
   Risk risk = Risk::none;
   std::string pool = {};
+  std::optional<Hindrance> hindrance = {};  ///< why the step cannot be planned yet
 };
 
 /// The resource that plans the removal.

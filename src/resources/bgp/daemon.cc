@@ -10,6 +10,7 @@
 #include "resources/ids.h"
 #include "resources/kinds.h"
 #include "resources/paths.h"
+#include "resources/removal.h"
 #include "resources/steps.h"
 
 // Kind `bgp-daemon/<node>/<bird|frr>`: its whole configuration, and that it runs with it.
@@ -143,35 +144,24 @@ class BgpDaemon : public Resource {
   bool adopts_;
 };
 
-class UnwantedBgpDaemon : public Resource {
- public:
-  /// `successor`: the package of the daemon that takes its place, or "".
-  UnwantedBgpDaemon(const NodeSpec& node, const std::string& daemon, std::string successor,
-                    std::vector<Need> needs)
-      : Resource(bgp_daemon_id(node.name, daemon), node.name, node.places.self),
-        daemon_(daemon),
-        successor_(std::move(successor)) {
-    needs_ = std::move(needs);
-  }
-
-  std::vector<Probe> probes() const override { return {{host(), bgp_daemon_mark(daemon_)}}; }
-  std::optional<State> wanted() const override { return std::nullopt; }
-  Observation observe(const Facts&) const override { return State{{"daemon", daemon_}}; }
-
-  Steps steps(const Change& change, const Facts& facts, Random&) const override {
-    if (!successor_.empty() && facts.absent(host(), PackageLook{successor_}))
-      return hindered(Reason::unknown, daemon_ + " keeps running until " + successor_ + " is installed");
-    Step step = make_step(change, "release",
-                          "close the BGP sessions of " + daemon_ + " and restore its previous configuration");
-    step.actions.push_back(ReleaseBgp{daemon_});
-    step.risk = Risk::data_plane;
-    return only(std::move(step));
-  }
-
- private:
-  std::string daemon_;
-  std::string successor_;
-};
+/// `successor`: the package of the daemon that takes its place, or "".
+Removal unwanted_bgp_daemon(const Facts& facts, const NodeSpec& node, const std::string& daemon,
+                            const std::string& successor, std::vector<Need> needs) {
+  std::optional<Hindrance> hindrance;
+  if (!successor.empty() && facts.absent(node.name, PackageLook{successor}))
+    hindrance.emplace(Reason::unknown, daemon + " keeps running until " + successor + " is installed");
+  return {.id = bgp_daemon_id(node.name, daemon),
+          .host = node.name,
+          .span = node.places.self,
+          .probes = {{node.name, bgp_daemon_mark(daemon)}},
+          .seen = {{"daemon", daemon}},
+          .needs = std::move(needs),
+          .step = "release",
+          .title = "close the BGP sessions of " + daemon + " and restore its previous configuration",
+          .actions = {ReleaseBgp{daemon}},
+          .risk = Risk::data_plane,
+          .hindrance = std::move(hindrance)};
+}
 
 /// Peers usually pass on what the other gateways advertise. Without `import` those routes count towards
 /// `max-prefixes`, even where the node's own route wins.
@@ -224,8 +214,8 @@ void make_bgp_daemons(const Context& context, Resources& resources) {
           !context.facts.seen(node->name, bgp_daemon_mark(daemon)))
         continue;
       const std::string successor = node->bgp.is_on() ? bgp_package(*node, context.facts) : "";
-      resources.push_back(std::make_unique<UnwantedBgpDaemon>(
-          *node, daemon, successor, successor.empty() ? std::vector<Need>{} : earlier));
+      resources.push_back(make_removal(unwanted_bgp_daemon(
+          context.facts, *node, daemon, successor, successor.empty() ? std::vector<Need>{} : earlier)));
       if (!successor.empty())
         earlier = {{bgp_daemon_id(node->name, node->bgp.daemon),
                     "nodes switch their BGP daemon one at a time", true}};

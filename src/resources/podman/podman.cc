@@ -23,6 +23,7 @@
 #include "resources/paths.h"
 #include "resources/podman/network_files.h"
 #include "resources/program_copy.h"
+#include "resources/removal.h"
 #include "resources/steps.h"
 
 // Kind `podman/<node>`: the netavark plug-in, its networks, and the unit that cleans up after containers.
@@ -225,32 +226,25 @@ class PodmanResource : public Resource {
   std::map<std::string, std::string> texts_;  ///< the other files, by path
 };
 
-class UnwantedPodman : public Resource {
- public:
-  explicit UnwantedPodman(const NodeSpec& node)
-      : Resource(podman_id(node.name), node.name, node.places.self) {}
-
-  std::vector<Probe> probes() const override { return marks_of_podman(host()); }
-  std::optional<State> wanted() const override { return std::nullopt; }
-  Observation observe(const Facts& facts) const override {
-    if (auto why = facts.unknown(host(), podman_files_look())) return Unknown{*why};
-    if (podman_files_on(facts, host()).digests.empty()) return Absent{};
-    return State{{kPluginPath, std::string("there")}};
-  }
-
-  /// Any file that remains shows the next plan that this one was interrupted. The program goes last.
-  Steps steps(const Change& change, const Facts& facts, Random& /*random*/) const override {
-    if (auto why = why_networks_stay(facts, host(), {})) return hindered(Reason::not_possible, *why);
-    const PodmanFiles files = podman_files_on(facts, host());
-    Step step = make_step(change, "remove", "remove the podman networks and their plug-in");
-    step.actions = {UnitAction{kSweepUnit, UnitVerb::disable}, UnitAction{kSweepUnit, UnitVerb::stop}};
-    for (const auto& [path, digest] : files.digests)
-      if (!is_in_directory(path, kPluginProgramDirectory)) step.actions.emplace_back(RemoveFile{path});
-    step.actions.emplace_back(DaemonReload{});
-    append(step.actions, program_copy_actions(kPluginProgramDirectory, files.digests, nullptr));
-    return only(std::move(step));
-  }
-};
+/// Any file that remains shows the next plan that this one was interrupted. The program goes last.
+Removal unwanted_podman(const Facts& facts, const NodeSpec& node) {
+  const PodmanFiles files = podman_files_on(facts, node.name);
+  std::vector<Action> actions{UnitAction{kSweepUnit, UnitVerb::disable},
+                              UnitAction{kSweepUnit, UnitVerb::stop}};
+  for (const auto& [path, digest] : files.digests)
+    if (!is_in_directory(path, kPluginProgramDirectory)) actions.emplace_back(RemoveFile{path});
+  actions.emplace_back(DaemonReload{});
+  append(actions, program_copy_actions(kPluginProgramDirectory, files.digests, nullptr));
+  const auto why = why_networks_stay(facts, node.name, {});
+  return {.id = podman_id(node.name),
+          .host = node.name,
+          .span = node.places.self,
+          .probes = marks_of_podman(node.name),
+          .seen = {{kPluginPath, std::string("there")}},
+          .title = "remove the podman networks and their plug-in",
+          .actions = std::move(actions),
+          .hindrance = why ? std::optional(Hindrance(Reason::not_possible, *why)) : std::nullopt};
+}
 
 }  // namespace
 
@@ -263,7 +257,7 @@ void make_podman(const Context& context, Resources& resources) {
     if (!node->podman.networks.empty())
       resources.push_back(std::make_unique<PodmanResource>(context, *node));
     else if (!podman_files_on(context.facts, node->name).digests.empty())
-      resources.push_back(std::make_unique<UnwantedPodman>(*node));
+      resources.push_back(make_removal(unwanted_podman(context.facts, *node)));
 }
 
 }  // namespace kiln::resources
