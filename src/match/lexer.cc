@@ -1,10 +1,6 @@
 #include "match/lexer.h"
 
-#include <arpa/inet.h>
-#include <sys/socket.h>
-
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -13,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/ip.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "base/utf8.h"
@@ -63,12 +60,8 @@ std::optional<Bits> mac_bits(std::string_view word) {
   return bits;
 }
 
-std::optional<Bits> address_bits(int family, std::string_view word) {
-  std::array<unsigned char, 16> octets{};
-  if (inet_pton(family, std::string(word).c_str(), octets.data()) != 1) return std::nullopt;
-  Bits bits;
-  for (std::size_t i = 0; i < (family == AF_INET ? 4U : 16U); ++i) bits = bits << 8 | Bits(octets[i]);
-  return bits;
+Bits address_bits(const Ip& ip) {
+  return Bits(static_cast<std::uint64_t>(ip.value >> 64)) << 64 | Bits(static_cast<std::uint64_t>(ip.value));
 }
 
 /// Consumes `\uXXXX` from the front of `rest`.
@@ -175,10 +168,10 @@ Token Lexer::unmasked_number() {
     token.decimal = true;
     return token;
   }
+  const std::optional<Ip> ip = Ip::parse(word);
   if (read_as(Constant::Kind::mac, mac_bits(word)) ||
       (has_hex_prefix(word) && read_as(Constant::Kind::integer, hex_bits(word.substr(2)))) ||
-      read_as(Constant::Kind::ipv4, address_bits(AF_INET, word)) ||
-      read_as(Constant::Kind::ipv6, address_bits(AF_INET6, word)))
+      (ip && read_as(ip->v6 ? Constant::Kind::ipv6 : Constant::Kind::ipv4, address_bits(*ip))))
     return token;
   return invalid("invalid number or address " + quoted,
                  "write a number, an IPv4 or IPv6 address, or a MAC address with six pairs of digits");

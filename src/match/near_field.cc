@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/lower_case.h"
 #include "base/text.h"
 #include "match/expression.h"
 #include "match/fields.h"
@@ -83,9 +84,7 @@ bool is_internal(std::string_view name) {
 
 /// Returns the text that the user probably meant, or an empty string.
 std::string intended_field(std::string_view written) {
-  std::string name(written);
-  for (char& c : name)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  const std::string name = lower_case(written);
   if (find_field(name)) return name;
   if (kOtherNames.contains(name)) return translated(kOtherNames, name);
   std::string dotted = name;

@@ -22,15 +22,13 @@ bool is_chassis(const NodeSpec& node) {
 
 /// Why other hosts cannot use it; "" if they can.
 std::string unreachable(const std::string& text, bool alone) {
-  const auto address = IpAddress::parse(text);
+  const auto address = Ip::parse(text);
   if (!address) return {};
-  const bool loopback = address->v6 ? address->text == "::1" : address->text.starts_with("127.");
+  const bool loopback = address->v6 ? address->value == 1 : address->value >> 24U == 127;
   if (loopback && !alone) return "a loopback address, which no other node can reach";
   // fe80::/10; without the interface, which differs from host to host, it leads nowhere.
-  const std::string_view start = std::string_view(address->text).substr(0, 3);
-  const bool link_local = address->v6 && address->text.find(':') == 4 &&
-                          (start == "fe8" || start == "fe9" || start == "fea" || start == "feb");
-  return link_local ? "a link-local address, which cannot be used without an interface name" : "";
+  return address->is_link_local() ? "a link-local address, which cannot be used without an interface name"
+                                  : "";
 }
 
 void check_reachable(const NodeSpec& node, bool alone, Diags& diags) {

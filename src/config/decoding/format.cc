@@ -11,6 +11,7 @@
 #include "base/bit_rate.h"
 #include "base/idna.h"
 #include "base/ip.h"
+#include "base/lower_case.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "base/time_span.h"
@@ -149,22 +150,10 @@ Normal remote_address(std::string_view text) {
   return remote->text();
 }
 
-/// Of IPv4, as a number.
-std::uint32_t number_of(const IpAddress& address) {
-  std::uint32_t number = 0;
-  std::uint32_t octet = 0;
-  for (const char c : address.text) {
-    if (c == '.') number = number << 8 | octet;
-    octet = c == '.' ? 0 : octet * 10 + static_cast<std::uint32_t>(c - '0');
-  }
-  return number << 8 | octet;
-}
-
 /// Not "any", multicast or broadcast.
-bool is_host_address(const IpAddress& address) {
-  if (address.v6)
-    return address.text != "::" && !(address.text.starts_with("ff") && address.text.find(':') == 4);
-  return number_of(address) >> 24 != 0 && number_of(address) >> 28 < 0xe;
+bool is_host_address(const Ip& address) {
+  if (address.v6) return address.value != 0 && address.value >> 120 != 0xff;
+  return address.value >> 24 != 0 && address.value >> 28 < 0xe;
 }
 
 /// "192.000.002.011" as 192.0.2.11.
@@ -191,14 +180,14 @@ std::string help_for_ip(std::string_view text) {
 }
 
 Normal ip(std::string_view text) {
-  const auto address = IpAddress::parse(text);
+  const auto address = Ip::parse(text);
   if (!address) return refuse(Format::ip, "bad-address", {}, help_for_ip(text));
   if (!is_host_address(*address)) return refuse(Format::ip, "bad-address", "it is not a unicast address");
-  return address->text;
+  return address->text();
 }
 
 Normal interface(std::string_view text) {
-  const auto parsed = IpInterface::parse(text);
+  const auto parsed = text.contains('/') ? Prefix::parse(text) : std::nullopt;
   if (!parsed) {
     const auto address = IpAddress::parse(text);
     return refuse(Format::interface, "bad-address", {},
@@ -206,15 +195,15 @@ Normal interface(std::string_view text) {
   }
   if (!is_host_address(parsed->address))
     return refuse(Format::interface, "bad-address", "it is not a unicast address");
-  if (!parsed->address.v6 && parsed->prefix_length < 31) {
-    const std::uint32_t host_bits = ~std::uint32_t{0} >> parsed->prefix_length;
-    const std::uint32_t host = number_of(parsed->address) & host_bits;
+  if (!parsed->address.v6 && parsed->length < 31) {
+    const Number host_bits = low_bits(32 - parsed->length);
+    const Number host = parsed->address.value & host_bits;
     if (host == 0 || host == host_bits)
       return refuse(Format::interface, "bad-address",
                     host == 0 ? "it is the address of the network, not of a host"
                               : "it is the broadcast address of its network");
   }
-  return parsed->text();
+  return cidr_text(*parsed);
 }
 
 /// Twelve digits in groups of others' taste: "02AC10-FF0011", "02ac.10ff.0011".
@@ -392,8 +381,7 @@ Normal ip_range(std::string_view text) {
 }
 
 Normal domain_name(std::string_view text) {
-  std::string lower(text.ends_with('.') ? text.substr(0, text.size() - 1) : text);
-  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  const std::string lower = lower_case(text.ends_with('.') ? text.substr(0, text.size() - 1) : text);
   const bool fits = !lower.empty() && lower.size() <= 189;  // leaves room for one more label
   if (fits && std::ranges::all_of(split(lower, '.'), is_label)) return lower;
   return refuse(Format::domain_name, "bad-name", {}, idna_advice(lower));

@@ -126,7 +126,7 @@ class SubnetExpansion {
     if (!router_port_) return;
     std::vector<std::string> networks;
     for (const Subnet& subnet : subnets_)
-      networks.push_back(with_length(subnet.gateway, subnet.network.length));
+      networks.push_back(cidr_text({subnet.gateway, subnet.network.length}));
     to_.set_default(*router_port_, "networks", std::move(networks));
     const auto v6 = std::ranges::find(subnets_, true, [](const Subnet& subnet) { return subnet.gateway.v6; });
     if (v6 != subnets_.end()) advertise(*v6);

@@ -159,8 +159,4 @@ Prefix valid_prefix(const std::string& text) {
   return Prefix::parse(text).value_or(Prefix{});
 }
 
-std::string with_length(const Ip& ip, int length) {
-  return ip.text() + '/' + std::to_string(length);
-}
-
 }  // namespace kiln::config

@@ -72,7 +72,5 @@ std::string port_term(const char* field, const std::vector<const RowSpec*>& port
 /// Parses text that the decoder has validated.
 Ip valid_ip(const std::string& text);
 Prefix valid_prefix(const std::string& text);
-/// "10.0.1.1/24". Unlike Prefix::text(), it always has the length.
-std::string with_length(const Ip& ip, int length);
 
 }  // namespace kiln::config
