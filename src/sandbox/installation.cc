@@ -65,7 +65,7 @@ Result<Installation> find_installed(const Environment& environment) {
 }  // namespace
 
 bool is_of_release(const std::string& version, const std::string& release) {
-  return release.empty() || (version + '.').starts_with(release + '.');
+  return release.empty() || kiln::is_of_release(version, release);
 }
 
 Result<> check_private(const std::string& directory) {

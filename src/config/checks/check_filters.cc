@@ -7,15 +7,13 @@
 #include "catalog/catalog.h"
 #include "config/checks/check.h"
 #include "config/checks/first_use.h"
+#include "match/expression.h"
 #include "network/ports.h"
 
 // Address sets. network/rules/matches.cc checks the matches that use them.
 
 namespace kiln::config {
 namespace {
-
-/// ovn-nb(5), Port_Group: northd makes these address sets of a group's addresses.
-constexpr const char* kMadeOfGroups[] = {"_ip4", "_ip6"};
 
 std::string type_of(const std::string& address) {
   if (normal_mac(address)) return "MAC";
@@ -35,17 +33,16 @@ void check_types(const RowSpec& set, Diags& diags) {
 }
 
 void check_name(const RowSpec& set, const Rows& groups, Diags& diags) {
-  for (const std::string ending : kMadeOfGroups) {
-    if (!set.name.ends_with(ending)) continue;
-    const auto group = groups.find(set.name.substr(0, set.name.size() - ending.size()));
-    if (group == groups.end()) continue;
-    Diag& diag = diags.error(
-        "bad-name", set.places.self,
-        fmt::format("address set `{}` has the name of a set that OVN generates for port group `{}`", set.name,
-                    group->first));
-    diag.notes.push_back({.text = "the port group is defined here", .span = group->second.places.self});
-    diag.help = "rename the address set";
-  }
+  // ovn-nb(5), Port_Group: northd makes address sets of a group's addresses.
+  const auto generated = match::group_set_named(set.name);
+  const auto group = generated ? groups.find(generated->group) : groups.end();
+  if (group == groups.end()) return;
+  Diag& diag =
+      diags.error("bad-name", set.places.self,
+                  fmt::format("address set `{}` has the name of a set that OVN generates for port group `{}`",
+                              set.name, group->first));
+  diag.notes.push_back({.text = "the port group is defined here", .span = group->second.places.self});
+  diag.help = "rename the address set";
 }
 
 }  // namespace

@@ -18,14 +18,8 @@ namespace kiln::config {
 namespace {
 
 bool share_a_router(const network::Model& model, const std::string& one, const std::string& other) {
-  const auto links_of = [&](const std::string& on) {
-    return model.links_of(*model.find(catalog::logical_switch(), on));
-  };
-  const std::vector<network::Link> others = links_of(other);
-  return std::ranges::any_of(links_of(one), [&](const network::Link& link) {
-    return std::ranges::any_of(others,
-                               [&](const network::Link& each) { return &each.router() == &link.router(); });
-  });
+  const network::Row& on = *model.find(catalog::logical_switch(), one);
+  return !model.links_of(on).empty() && model.share_router(on, *model.find(catalog::logical_switch(), other));
 }
 
 /// Only a warning: an unmanaged router, or several routers in a row, may connect the two.

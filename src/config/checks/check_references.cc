@@ -50,15 +50,6 @@ std::vector<std::string> names_in(const Defined& places) {
   return names;
 }
 
-/// "n1, n2, n3", and how many more.
-std::string some_of(const std::vector<std::string>& names) {
-  constexpr std::size_t kShown = 10;
-  if (names.size() <= kShown) return join(names, ", ");
-  return fmt::format("{} and {} more",
-                     join({names.begin(), names.begin() + static_cast<std::ptrdiff_t>(kShown)}, ", "),
-                     names.size() - kShown);
-}
-
 /// The port that is meant by a name without its switch: by its name in OVN_Northbound, or by its own where
 /// one switch alone has it. "" if there is none.
 std::string port_meant(const std::string& name, const Desired& desired) {
@@ -96,7 +87,7 @@ void check_references(const Decoded& decoded, Diags& diags) {
     }
     if (diags.size() > kSearches) continue;
     const std::vector<std::string> names = names_in(defined);
-    diag.notes.push_back({.text = fmt::format("defined names: {}", some_of(names)), .span = {}});
+    diag.notes.push_back({.text = fmt::format("defined names: {}", names_in_short(names)), .span = {}});
     if (kind == "port" && reference.name.find('/') == std::string::npos) {
       const std::string meant = port_meant(reference.name, decoded.desired);
       diag.help = meant.empty() ? "include the switch: <switch>/<port>" : fmt::format("write \"{}\"", meant);

@@ -14,6 +14,7 @@
 #include "config/syntax/value.h"
 #include "model/field.h"
 #include "model/row.h"
+#include "network/recipes/match_text.h"
 
 namespace kiln::config {
 namespace {
@@ -39,10 +40,7 @@ bool has_ovn_delimiter(std::string_view text) {
 }
 
 std::string as_ovn_string(const std::string& text) {
-  if (has_ovn_delimiter(text)) return text;
-  std::string quoted = "\"";
-  for (const char c : text) quoted += c == '"' || c == '\\' ? std::string{'\\', c} : std::string{c};
-  return quoted + '"';
+  return has_ovn_delimiter(text) ? text : network::match_string(text);
 }
 
 std::vector<std::string> list_items(std::string text) {

@@ -7,6 +7,7 @@
 #include "base/address.h"
 #include "catalog/catalog.h"
 #include "config/sugar/expand.h"
+#include "config/sugar/wiring.h"
 #include "model/bgp.h"
 #include "network/ports.h"
 
@@ -58,12 +59,6 @@ const Family& family_of(const std::string& address) {
 
 std::vector<std::string> networks_at(int place) {
   return {kFamilies[0].at(place) + kFamilies[0].length, kFamilies[1].at(place) + kFamilies[1].length};
-}
-
-/// Of a block: it has no slash.
-std::string as_name(std::string prefix) {
-  std::ranges::replace(prefix, '/', '_');
-  return prefix;
 }
 
 class Uplink {
@@ -143,7 +138,7 @@ class Uplink {
     to_.at(spec_.places.at("snat"));
     for (const std::string& network : connected())
       if (spec_.snat == "auto" && &family_of(network) == &family_of(spec_.address()))
-        to_.add(catalog::nat(), router_.name + "/uplink." + as_name(network),
+        to_.add(catalog::nat(), router_.name + "/uplink." + as_key_part(network),
                 {{"type", "snat"}, {"external-ip", spec_.address()}, {"logical-ip", network}});
   }
 
@@ -179,7 +174,7 @@ class Uplink {
                                  {"dynamic-routing-port-name", kNoBgpLink}}}});
     for (const std::string& prefix : advertised(node.bgp))
       to_.add(
-          catalog::static_route(), key + '.' + as_name(prefix),
+          catalog::static_route(), key + '.' + as_key_part(prefix),
           {{"ip-prefix", prefix}, {"nexthop", family_of(prefix).at(kRouterPlace)}, {"output-port", port}});
     for (const Family& family : kFamilies)
       to_.add(catalog::router_policy(), name_ + '/' + node.name + '.' + family.name,
