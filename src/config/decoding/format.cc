@@ -77,11 +77,6 @@ bool without_space(std::string_view text) {
   return has_none(text, is_space_character);
 }
 
-bool is_label(std::string_view text) {
-  return !text.empty() && text.size() <= 63 && only(text, {kLower, kDigits, "-"}) && text.front() != '-' &&
-         text.back() != '-';
-}
-
 Normal label(std::string_view text) {
   if (!is_label(text)) {
     const std::string better = with_hyphens(text);
@@ -465,6 +460,11 @@ std::expected<std::string, TextProblem> normal_text(Format format, std::string_v
                                                                     : refuse(format, "bad-name");
   }
   return std::string(text);
+}
+
+bool is_label(std::string_view text) {
+  return !text.empty() && text.size() <= 63 && only(text, {kLower, kDigits, "-"}) && text.front() != '-' &&
+         text.back() != '-';
 }
 
 bool is_normal(Format format, std::string_view text) {

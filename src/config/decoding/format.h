@@ -37,4 +37,7 @@ std::string wanted(Format format);
 /// In backticks, cut where it is very long.
 std::string in_backticks(std::string_view text);
 
+/// True for a lower-case label of a DNS name (RFC 1123, 2.1). Format::label also refuses reserved names.
+bool is_label(std::string_view text);
+
 }  // namespace kiln::config

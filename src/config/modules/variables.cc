@@ -21,6 +21,7 @@
 #include "config/decoding/format.h"
 #include "config/modules/substitution.h"
 #include "config/sugar/range.h"
+#include "config/syntax/statement.h"
 #include "config/syntax/value.h"
 
 namespace kiln::config {
@@ -35,13 +36,10 @@ Value::Type variable_type(const std::string& name) {
 }
 
 void check_variable_name(const Entry& entry, Diags& diags) {
-  const auto is_allowed = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
-  };
   if (entry.key == kInstanceName)
     diags.error("bad-name", entry.key_span, "the variable `name` is always the name of the instance").help =
         "remove this declaration, or give the variable another name";
-  else if (is_normal(Format::network_name, entry.key) && !std::ranges::all_of(entry.key, is_allowed))
+  else if (is_normal(Format::network_name, entry.key) && !std::ranges::all_of(entry.key, is_bare))
     diags.error("bad-name", entry.key_span,
                 fmt::format("the name of a variable is {}; expected letters, digits, `-` and `_`",
                             in_backticks(entry.key)));

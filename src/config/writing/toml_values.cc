@@ -8,14 +8,12 @@
 #include "base/text.h"
 #include "base/toml_string.h"
 #include "base/visible_text.h"
+#include "config/syntax/statement.h"
 
 namespace kiln::config {
 
 std::string toml_key(const std::string& name) {
-  const bool bare = !name.empty() && std::ranges::all_of(name, [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
-  });
-  return bare ? name : toml_string(name);
+  return !name.empty() && std::ranges::all_of(name, is_bare) ? name : toml_string(name);
 }
 
 std::string toml_entry(const std::string& key, std::string_view value) {

@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "config/decoding/format.h"
 #include "network/recipes/subnet_options.h"
 #include "serve/api/dns_names.h"
 
@@ -16,12 +17,6 @@ namespace {
 
 constexpr std::size_t kLongestLabel = 63;
 constexpr std::size_t kLongestName = 253;
-
-bool is_dns_label(const std::string& label) {
-  const auto is_allowed = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; };
-  return !label.empty() && label.size() <= kLongestLabel && std::ranges::all_of(label, is_allowed) &&
-         !label.starts_with('-') && !label.ends_with('-');
-}
 
 bool is_name_of_another(Call& call, const Object& network, const Revision& port, const std::string& host) {
   const Store& store = call.draft.store();
@@ -42,7 +37,8 @@ Outcome<> check_dns_domain(const Revision& object) {
   if (domain.empty()) return {};
   const std::string name = without_final_dot(domain);
   if (!domain.ends_with('.') || name.empty() || name.ends_with('.') ||
-      !std::ranges::all_of(split(name, '.'), is_dns_label) || name.contains("..") || name.starts_with('.'))
+      !std::ranges::all_of(split(name, '.'), config::is_label) || name.contains("..") ||
+      name.starts_with('.'))
     return bad_input("dns_domain", "it must be a domain name with a final dot, such as example.org.");
   if (name.size() + 1 + kLongestLabel > kLongestName)
     return bad_input("dns_domain", "it leaves no room for a host name");
@@ -54,7 +50,7 @@ Outcome<> check_dns_name(Call& call, const Object& network, const Revision& port
   if (name.empty() || !port.changes("dns_name")) return {};
   const std::string host = host_name_of(port.doc);
   const std::string whole = qualified_name(host, text(network.doc, "dns_domain")) + '.';
-  if (!is_dns_label(host) || (name != host && name != whole))
+  if (!config::is_label(host) || (name != host && name != whole))
     return bad_input(
         "dns_name",
         "it must be one label of letters, digits and hyphens, alone or with the domain of the network");
