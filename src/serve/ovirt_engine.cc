@@ -1,13 +1,12 @@
 #include "serve/ovirt_engine.h"
 
-#include <algorithm>
-#include <cctype>
 #include <chrono>
 #include <vector>
 
 #include "base/text.h"
 #include "base/url.h"
 #include "base/utf8.h"
+#include "config/decoding/format.h"
 #include "serve/api/json.h"
 #include "serve/curl.h"
 #include "transport/process.h"
@@ -52,8 +51,7 @@ std::string engine_url(BaseUrl url) {
 /// The engine would refuse these with a message that names no setting of kiln.
 Result<> check_registration(const ProviderRegistration& provider) {
   constexpr std::size_t kLongestPassword = 200;
-  const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '-'; };
-  if (!std::ranges::all_of(provider.name, is_plain))
+  if (!config::is_alphanumeric(provider.name, "_-"))
     return fail(ErrorCode::precondition, "the engine allows only letters, digits, `_` and `-` in --name");
   if (!provider.user.empty() && !provider.identity_url.path.empty())
     return fail(ErrorCode::precondition,

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <string>
 #include <string_view>
@@ -34,11 +33,8 @@ void check_client_nodes(const ClientSpec& client, const Desired& desired, Diags&
 /// systemd.unit(5). A template such as `agent@.service` cannot be restarted.
 bool is_service_unit_name(const std::string& name) {
   constexpr std::size_t kLongest = 247;  // without ".service"
-  const auto is_allowed = [](unsigned char letter) {
-    return std::isalnum(letter) != 0 || std::string_view(":-_.@").contains(static_cast<char>(letter));
-  };
-  return !name.empty() && name.size() <= kLongest && std::isalnum(static_cast<unsigned char>(name[0])) != 0 &&
-         std::ranges::all_of(name, is_allowed) && !name.contains("@.") && !name.ends_with('@') &&
+  return !name.empty() && name.size() <= kLongest && is_alphanumeric(name.substr(0, 1)) &&
+         is_alphanumeric(name, ":-_.@") && !name.contains("@.") && !name.ends_with('@') &&
          (!name.contains('.') || name.ends_with(".service"));
 }
 

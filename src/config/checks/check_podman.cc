@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <cctype>
 #include <cstddef>
 #include <set>
 #include <string>
@@ -17,13 +15,8 @@ namespace {
 
 bool is_podman_name(std::string_view name) {
   constexpr std::size_t kLongest = 200;  // leaves room in a file name
-  const auto is_alphanumeric = [](unsigned char letter) { return letter < 128 && std::isalnum(letter) != 0; };
-  return !name.empty() && name.size() <= kLongest &&
-         is_alphanumeric(static_cast<unsigned char>(name.front())) &&
-         std::ranges::all_of(name, [&](char letter) {
-           return is_alphanumeric(static_cast<unsigned char>(letter)) ||
-                  std::string_view("_.-").contains(letter);
-         });
+  return !name.empty() && name.size() <= kLongest && is_alphanumeric(name.substr(0, 1)) &&
+         is_alphanumeric(name, "_.-");
 }
 
 /// podman's default network, and the modes of `--network`.

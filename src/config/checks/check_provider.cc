@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -11,6 +10,7 @@
 
 #include "base/ip.h"
 #include "base/url.h"
+#include "config/decoding/format.h"
 
 namespace kiln::config {
 namespace {
@@ -145,11 +145,8 @@ void check_provider_nodes(const Desired& desired, Diags& diags) {
           .error("bad-value", provider.places.at(key),
                  "kiln deletes /etc/kiln/provider when it removes the provider")
           .help = "keep the file in another directory of the nodes, such as /etc/ssl";
-  const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 || std::string_view("/._+-").contains(static_cast<char>(c));
-  };
   if (!provider.program.empty() &&
-      (!provider.program.starts_with('/') || !std::ranges::all_of(provider.program, is_plain)))
+      (!provider.program.starts_with('/') || !is_alphanumeric(provider.program, "/._+-")))
     diags
         .error("bad-value", provider.places.at("program"),
                "`program` must be an absolute path of letters, digits and `/._+-`")

@@ -11,6 +11,7 @@
 #include "base/address.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "config/decoding/format.h"
 
 namespace kiln::config {
 
@@ -21,8 +22,7 @@ std::optional<std::string> written_mac(std::string_view text) {
 }
 
 std::optional<std::string> normal_allowed_address(std::string_view text) {
-  std::vector<std::string> words = split(text, ' ');
-  std::erase(words, "");
+  std::vector<std::string> words = words_of(text);
   if (words.empty() || (words.size() > 1 && !written_mac(words.front()))) return std::nullopt;
   for (std::string& word : words) {
     if (const auto mac = written_mac(word); mac && &word == &words.front())

@@ -110,8 +110,8 @@ Normal name(Format format, std::string_view text, std::size_t longest, bool slas
 }
 
 bool is_link_name(std::string_view text, std::size_t longest) {
-  return !text.empty() && text.size() <= longest && only(text, {kLower, kUpper, kDigits, "_.-"}) &&
-         text.front() != '-' && text.front() != '.';
+  return !text.empty() && text.size() <= longest && is_alphanumeric(text, "_.-") && text.front() != '-' &&
+         text.front() != '.';
 }
 
 Normal workload_name(std::string_view text) {
@@ -230,8 +230,7 @@ std::string with_mac(const std::vector<std::string>& words) {
 
 /// ovn-nb(5): "router", "unknown", "dynamic [IP…]", "MAC dynamic", "MAC [IP…]".
 Normal port_address(std::string_view text) {
-  std::vector<std::string> words = split(text, ' ');
-  std::erase(words, "");
+  std::vector<std::string> words = words_of(text);
   if (words.empty()) return refuse(Format::port_address, "bad-address");
   if (words.size() == 1 && (words[0] == "router" || words[0] == "unknown")) return words[0];
   if (words[0] != "dynamic") {
@@ -263,7 +262,7 @@ Normal port_address(std::string_view text) {
 
 /// ovn-nb(5), Port_Group and Address_Set: what an ACL's match can name.
 Normal set_name(std::string_view text) {
-  const bool fits = !text.empty() && text.size() <= 63 && only(text, {kLower, kUpper, kDigits, "_."}) &&
+  const bool fits = !text.empty() && text.size() <= 63 && is_alphanumeric(text, "_.") &&
                     kDigits.find(text.front()) == std::string_view::npos;
   if (fits) return std::string(text);
   std::string better(text);
@@ -304,7 +303,7 @@ Normal release(Format format, std::string_view text) {
 Normal host_key(std::string_view text) {
   constexpr std::string_view kPrefix = "SHA256:";
   if (text.starts_with(kPrefix) && text.size() == kPrefix.size() + 43 &&
-      only(text.substr(kPrefix.size()), {kLower, kUpper, kDigits, "+/"}))
+      is_alphanumeric(text.substr(kPrefix.size()), "+/"))
     return std::string(text);
   return refuse(Format::host_key, "bad-value", {},
                 "run `ssh-keygen -l -f` on the host's public key file to get the fingerprint");
@@ -360,8 +359,7 @@ Normal path(std::string_view text) {
 
 /// What ssh or a shell would not take for an option or for several words.
 Normal word(Format format, std::string_view text, std::string_view punctuation) {
-  if (!text.empty() && text.size() <= 255 && only(text, {kLower, kUpper, kDigits, punctuation}) &&
-      text.front() != '-')
+  if (!text.empty() && text.size() <= 255 && is_alphanumeric(text, punctuation) && text.front() != '-')
     return std::string(text);
   return refuse(format, "bad-value");
 }
@@ -460,6 +458,16 @@ std::expected<std::string, TextProblem> normal_text(Format format, std::string_v
                                                                     : refuse(format, "bad-name");
   }
   return std::string(text);
+}
+
+bool is_alphanumeric(std::string_view text, std::string_view punctuation) {
+  return only(text, {kLower, kUpper, kDigits, punctuation});
+}
+
+std::vector<std::string> words_of(std::string_view text) {
+  std::vector<std::string> words = split(text, ' ');
+  std::erase(words, "");
+  return words;
 }
 
 bool is_label(std::string_view text) {

@@ -3,6 +3,7 @@
 #include <expected>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "model/describe.h"
 
@@ -39,5 +40,9 @@ std::string in_backticks(std::string_view text);
 
 /// True for a lower-case label of a DNS name (RFC 1123, 2.1). Format::label also refuses reserved names.
 bool is_label(std::string_view text);
+/// True if every character is an ASCII letter, a digit, or in `punctuation`.
+bool is_alphanumeric(std::string_view text, std::string_view punctuation = "");
+/// The parts between spaces. None of them is empty.
+std::vector<std::string> words_of(std::string_view text);
 
 }  // namespace kiln::config

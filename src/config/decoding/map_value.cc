@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "catalog/dhcp_option_types.h"
+#include "config/decoding/format.h"
 #include "config/syntax/value.h"
 #include "model/field.h"
 #include "model/row.h"
@@ -45,9 +46,7 @@ std::string as_ovn_string(const std::string& text) {
 
 std::vector<std::string> list_items(std::string text) {
   std::ranges::replace(text, ',', ' ');
-  std::vector<std::string> items = split(text, ' ');
-  std::erase(items, "");
-  return items;
+  return words_of(text);
 }
 
 std::string dhcp_text(DhcpType type, const std::string& text) {

@@ -19,9 +19,7 @@ Source source_of(const std::string& key) {
 }
 
 bool is_variable(const std::string& name) {
-  return !name.empty() && (name[0] < '0' || name[0] > '9') &&
-         name.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_") ==
-             std::string::npos;
+  return !name.empty() && (name[0] < '0' || name[0] > '9') && is_alphanumeric(name, "_");
 }
 
 void refuse(const std::string& slug, const Span& span, const std::string& message, const std::string& help,

@@ -55,8 +55,7 @@ std::string help_for_peer(const std::string& text) {
   if (means_everything(text)) return "write `*` for every address, or leave the key out";
   std::string words = text;
   std::ranges::replace(words, ',', ' ');
-  std::vector<std::string> parts = split(words, ' ');
-  std::erase(parts, "");
+  const std::vector<std::string> parts = words_of(words);
   return parts.size() > 1 ? "write several as an array: [\"" + join(parts, "\", \"") + "\"]" : "";
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "config/decoding/format.h"
 #include "config/syntax/quotes.h"
 #include "config/syntax/statement.h"
 
@@ -26,13 +27,6 @@ std::string_view without_quotes(std::string_view text) {
   const bool quoted =
       text.size() > 1 && (text.front() == '"' || text.front() == '\'') && text.back() == text.front();
   return quoted ? text.substr(1, text.size() - 2) : text;
-}
-
-/// The words between spaces.
-std::vector<std::string> words_of(std::string_view text) {
-  std::vector<std::string> words = split(text, ' ');
-  std::erase(words, "");
-  return words;
 }
 
 Guess comment(std::string_view line) {

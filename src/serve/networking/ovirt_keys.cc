@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "config/decoding/format.h"
 #include "serve/networking/addresses.h"
 #include "serve/networking/pools.h"
 #include "serve/networking/routers.h"
@@ -129,10 +130,8 @@ OwnKeys ovirt_keys_of(Call& call, Type type, const Object& object, RowSet& rows)
 
 std::vector<std::string> exclude_ips_of(const Store& store, const Object& network) {
   const ovsdb::Row* const row = store.row(catalog::logical_switch(), network.row);
-  std::vector<std::string> words =
-      split(row == nullptr ? "" : ovsdb::column(*row, "other_config").at("exclude_ips").value_or(""), ' ');
-  std::erase(words, "");
-  return words;
+  return config::words_of(
+      row == nullptr ? "" : ovsdb::column(*row, "other_config").at("exclude_ips").value_or(""));
 }
 
 void add_ovirt_keys(Call& call, Type type, const Object& object, RowSet& rows) {
