@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <initializer_list>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -29,15 +28,6 @@ std::size_t decoded_size(const Value& value) {
   for (const Value& item : value.items) size += decoded_size(item);
   for (const Entry& entry : value.entries) size += entry.key.size() + decoded_size(entry.value);
   return size;
-}
-
-const Entry* entry_at(const Value& root, std::initializer_list<std::string_view> path) {
-  const Entry* entry = nullptr;
-  for (const std::string_view key : path) {
-    entry = (entry ? entry->value : root).find(key);
-    if (!entry) return nullptr;
-  }
-  return entry;
 }
 
 std::size_t entries_in(const Value& table, std::string_view key) {
@@ -103,8 +93,8 @@ bool check_inherited_size(const Value& root, Diags& diags) {
   if (const Entry* switches = root.find("switches"))
     for (const Entry& one : switches->value.entries) ports += entries_in(one.value, "ports");
   const std::vector<InheritedTable> tables = {
-      {"defaults.port", entry_at(root, {"defaults", "port"}), ports, "ports"},
-      {"defaults.node", entry_at(root, {"defaults", "node"}), nodes, "nodes"},
+      {"defaults.port", root.find_dotted("defaults.port"), ports, "ports"},
+      {"defaults.node", root.find_dotted("defaults.node"), nodes, "nodes"},
       {"ssh", root.find("ssh"), nodes, "nodes"},
       {"bgp", root.find("bgp"), nodes, "nodes"},
       {"logging", root.find("logging"), nodes, "nodes"}};
@@ -118,7 +108,7 @@ bool check_inherited_size(const Value& root, Diags& diags) {
                   largest.name, largest.copies, largest.heirs, ((total - 1) >> 20U) + 1,
                   kMostInheritedBytes >> 20U));
   diag.help = fmt::format("set large values only in the {} that need them", largest.heirs);
-  const Entry* strict = entry_at(root, {"safety", "strict"});
+  const Entry* strict = root.find_dotted("safety.strict");
   return tolerate_excess(diag, total, kMostInheritedBytes, strict != nullptr && strict->value.boolean);
 }
 

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/decoding/file.h"
+#include "config/decoding/table_reader.h"
 
 namespace kiln::config {
 namespace {
@@ -20,22 +21,11 @@ std::set<std::string_view> network_tables() {
   return names;
 }
 
-/// The visitor of model/describe.h that lists the top-level keys.
-struct KeyLister {
-  std::vector<std::string> names;
-
-  void operator()(const Field& field, const auto& /*member*/) { names.emplace_back(field.name); }
-  void table(const Field& field, const auto& spec) { (*this)(field, spec); }
-  void map(const Field& field, const auto& specs, const auto& /*fresh*/) { (*this)(field, specs); }
-  void array(const Field& field, const auto& specs) { (*this)(field, specs); }
-};
-
 const std::vector<std::string>& top_level_keys() {
   static const std::vector<std::string> kNames = [] {
-    Desired desired;
-    KeyLister lister;
-    describe(lister, desired);
-    return lister.names;
+    std::vector<std::string> names;
+    for (const Field& field : TableReader::fields_of<Desired>()) names.emplace_back(field.name);
+    return names;
   }();
   return kNames;
 }

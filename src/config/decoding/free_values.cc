@@ -17,7 +17,7 @@ void TableReader::operator()(const Field& field, VariableValue& member) {
 }
 
 void TableReader::operator()(const Field& field, VariableValues& member) {
-  if (const Entry* entry = take_table(field)) member.table = &entry->value;
+  if (const Entry* entry = take(field, Value::Type::table)) member.table = &entry->value;
 }
 
 }  // namespace kiln::config

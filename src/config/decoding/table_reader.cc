@@ -50,16 +50,6 @@ std::string seen(const Value& value) {
   return std::string(name_of(value.type));
 }
 
-bool has_dotted_key(const Value& table, std::string_view path) {
-  const Value* value = &table;
-  for (const std::string& key : split(path, '.')) {
-    const Entry* entry = value->find(key);
-    if (!entry) return false;
-    value = &entry->value;
-  }
-  return true;
-}
-
 std::string help_for_similar(const std::string& unknown, const std::string& similar, const Value& table) {
   return table.find(similar) ? help_for_set_key(unknown, similar)
                              : fmt::format("did you mean `{}`?", similar);
@@ -170,7 +160,7 @@ void TableReader::operator()(const Field& field, CommaList member) {
 }
 
 void TableReader::operator()(const Field& field, TextMap& member) {
-  const Entry* entry = take_table(field);
+  const Entry* entry = take(field, Value::Type::table);
   if (!entry) return;
   member.clear();
   const std::string prefix = prefix_ + entry->key + '.';
@@ -393,13 +383,6 @@ const Entry* TableReader::take(const Field& field, Value::Type type) {
   return nullptr;
 }
 
-const Entry* TableReader::take_table(const Field& field) {
-  const Entry* entry = take(field);
-  if (!entry || entry->value.is(Value::Type::table)) return entry;
-  wrong_type(field, entry->value, "a table");
-  return nullptr;
-}
-
 const Entry* TableReader::take_named_tables(const Field& field) {
   const Entry* entry = take(field);
   if (!entry || entry->value.is(Value::Type::table)) return entry;
@@ -535,7 +518,7 @@ std::string TableReader::help_for_key(const Entry& entry) const {
     const bool hidden = sounds_secret(entry.key) || key == "identity-file";
     return hidden ? std::string() : as_value_of(key, entry.value);
   };
-  const auto is_set = [&](std::string_view path) { return has_dotted_key(table_, path); };
+  const auto is_set = [&](std::string_view path) { return table_.find_dotted(path) != nullptr; };
   if (std::string other = help_for(kind_, entry.key, value_of, is_set); !other.empty()) return other;
   const auto near = near_names(entry.key, std::vector<std::string>(known_.begin(), known_.end()));
   if (!near.empty()) return help_for_similar(entry.key, near.front(), table_);
@@ -569,7 +552,7 @@ std::string TableReader::key_inside(const std::string& key) const {
     const std::string rest = key.substr(table.size() + 1);
     const std::vector<Field> fields = fields_of();
     if (std::ranges::find(fields, rest, &Field::name) != fields.end())
-      return has_dotted_key(table_, fmt::format("{}.{}", table, rest))
+      return table_.find_dotted(fmt::format("{}.{}", table, rest))
                  ? help_for_set_key(key, fmt::format("{}.{}", table, rest))
                  : fmt::format("this key belongs in the table `{0}`: {0} = {{ {1} = … }}", table, rest);
   }

@@ -52,7 +52,7 @@ class TableReader {
   template <typename Spec>
   void table(const Field& field, Spec&& spec) {
     inside_.push_back({field.name, &fields_of<std::remove_cvref_t<Spec>>});
-    const Entry* entry = take_table(field);
+    const Entry* entry = take(field, Value::Type::table);
     if (entry) read_table(*entry, join_path(entry->key), kind_of(field), prefix_ + entry->key + '.', spec);
   }
 
@@ -89,7 +89,7 @@ class TableReader {
 
   template <typename Spec>
   void defaults(const Field& field, Spec& spec) {
-    const Entry* entry = take_table(field);
+    const Entry* entry = take(field, Value::Type::table);
     if (!entry) return;
     defaults_of_ = field.name;
     read_table(*entry, join_path(entry->key), field.name == "node" ? "nodes" : "switches.ports", {}, spec);
@@ -100,6 +100,17 @@ class TableReader {
   bool skips(const Field& field);
 
   void finish();
+
+  /// The keys and tables that a table of this type can have.
+  template <typename Spec>
+  static std::vector<Field> fields_of() {
+    if constexpr (!std::is_default_constructible_v<Spec>)
+      return {};
+    else {
+      Spec spec;
+      return fields_in(spec);
+    }
+  }
 
  private:
   /// Lists the fields of a table without reading one.
@@ -116,15 +127,6 @@ class TableReader {
     FieldLister lister;
     describe(lister, spec);
     return lister.fields;
-  }
-  template <typename Spec>
-  static std::vector<Field> fields_of() {
-    if constexpr (!std::is_default_constructible_v<Spec>)
-      return {};
-    else {
-      Spec spec;
-      return fields_in(spec);
-    }
   }
   /// A table that may stand here: who writes `encap-ip` means `encap = { ip = … }`.
   struct Inside {
@@ -153,7 +155,6 @@ class TableReader {
   const Entry* take(const Field& field);
   /// The same, if it has this type; else null and an error.
   const Entry* take(const Field& field, Value::Type type);
-  const Entry* take_table(const Field& field);
   const Entry* take_named_tables(const Field& field);
   void read_text_map_entry(const Field& field, const std::vector<std::string>& keys, const Entry& entry,
                            TextMap& member);

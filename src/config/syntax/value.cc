@@ -9,6 +9,13 @@ const Entry* Value::find(std::string_view key) const {
   return found == entries.end() ? nullptr : &*found;
 }
 
+const Entry* Value::find_dotted(std::string_view path) const {
+  const std::size_t dot = path.find('.');
+  const Entry* entry = find(path.substr(0, dot));
+  return entry == nullptr || dot == std::string_view::npos ? entry
+                                                           : entry->value.find_dotted(path.substr(dot + 1));
+}
+
 Value split_off(Value& table, std::string_view key) {
   Value part;
   if (const auto found = std::ranges::find(table.entries, key, &Entry::key); found != table.entries.end()) {

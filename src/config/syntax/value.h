@@ -32,6 +32,8 @@ struct Value {
   bool is(Type wanted) const { return type == wanted; }
   /// The entry of a table with this key, or null.
   const Entry* find(std::string_view key) const;
+  /// The same for a path of keys, such as "defaults.port".
+  const Entry* find_dotted(std::string_view path) const;
 };
 
 /// A key and what it holds.
