@@ -46,7 +46,7 @@ void forget_what_is_missing(Diags& diags) {
 }
 
 /// The files of an earlier load, without their logical networks. Nothing is read again: a file may be a pipe.
-class BlankedSources : public FileIo {
+class BlankedSources : public ReadOnlyFiles {
  public:
   BlankedSources(const SourceTexts& sources, const FileIo& documents)
       : sources_(sources), documents_(documents) {}
@@ -56,9 +56,6 @@ class BlankedSources : public FileIo {
     if (found == sources_.end() || found->second.size() > kLargestFile)
       return fail(ErrorCode::failed, path + " was not read completely");
     return blank_networks(found->second);
-  }
-  Result<> write(const std::string& path, const std::string& /*content*/, unsigned /*mode*/) override {
-    return fail(ErrorCode::denied, path + " is read-only");
   }
   std::vector<std::string> match(const std::string& pattern) const override {
     return documents_.match(pattern);

@@ -15,7 +15,7 @@ Result<std::string> SourceFiles::read(const std::string& path) const {
   return found->second;
 }
 
-Result<> SourceFiles::write(const std::string& path, const std::string& /*content*/, unsigned /*mode*/) {
+Result<> ReadOnlyFiles::write(const std::string& path, const std::string& /*content*/, unsigned /*mode*/) {
   return fail(ErrorCode::denied, path + " is read-only");
 }
 

@@ -106,19 +106,13 @@ Result<bool> has_all_matches(CommitTree& tree,
 }  // namespace
 
 Result<std::string> Checkout::read(const std::string& path) const {
-  Result<std::string> text = disk_.read(path);
-  if (text) texts_.emplace_back(path, *text);
-  return text;
+  return read_start(path, std::string::npos, Takes::anything);
 }
 
 Result<std::string> Checkout::read_start(const std::string& path, std::size_t most, Takes takes) const {
   Result<std::string> text = disk_.read_start(path, most, takes);
   if (text) texts_.emplace_back(path, *text);
   return text;
-}
-
-Result<> Checkout::write(const std::string& path, const std::string& /*content*/, unsigned /*mode*/) {
-  return fail(ErrorCode::denied, "cannot write " + in_backticks(path) + ": the checkout is read-only");
 }
 
 std::vector<std::string> Checkout::match(const std::string& pattern) const {

@@ -8,18 +8,18 @@
 
 #include "base/error.h"
 #include "base/seams.h"
+#include "config/source_files.h"
 
 namespace kiln::config {
 
 /// Reads a configuration from the work tree, and compares exactly what was read with the commit at HEAD.
-class Checkout : public FileIo {
+class Checkout : public ReadOnlyFiles {
  public:
   /// `disk` must outlive the checkout.
   explicit Checkout(const FileIo& disk) : disk_(disk) {}
 
   Result<std::string> read(const std::string& path) const override;
   Result<std::string> read_start(const std::string& path, std::size_t most, Takes takes) const override;
-  Result<> write(const std::string& path, const std::string& content, unsigned mode) override;
   std::vector<std::string> match(const std::string& pattern) const override;
 
   /// The first 12 digits of HEAD in the repository of the first file read. "-dirty" is appended unless the

@@ -5,11 +5,12 @@
 
 #include "config/git/git_handles.h"
 #include "config/git/git_tree.h"
+#include "config/source_files.h"
 
 namespace kiln::config {
 namespace {
 
-class CommitFiles : public FileIo {
+class CommitFiles : public ReadOnlyFiles {
  public:
   CommitFiles(GitRepository repository, const GitCommit& commit)
       : repository_(std::move(repository)), tree_(repository_.get(), commit) {}
@@ -20,9 +21,6 @@ class CommitFiles : public FileIo {
     Result<std::string> text = tree_.read(path);
     if (text || text.error().code() != ErrorCode::denied) return text;
     return fail(ErrorCode::not_found, text.error().text());
-  }
-  Result<> write(const std::string& path, const std::string& /*content*/, unsigned /*mode*/) override {
-    return fail(ErrorCode::denied, "cannot write `" + path + "`: the files of a commit are read-only");
   }
 
   /// A pattern that cannot be evaluated matches itself, and reading that path reports the error.
