@@ -121,14 +121,11 @@ class Scanner {
   bool may_be_in_secret() const { return sounds_secret(text_.substr(statement_, at_ - statement_)); }
 
   Diag not_utf8() const {
-    Diags diags;
-    diags
-        .error("not-utf8", here(),
-               may_be_in_secret() ? "a byte here is not valid UTF-8"
-                                  : fmt::format("the byte 0x{:02x} is not valid UTF-8 here",
-                                                static_cast<unsigned char>(text_[at_])))
-        .help = "save the file as UTF-8";
-    return diags.all().front();
+    return fatal_error("not-utf8", here(),
+                       may_be_in_secret() ? "a byte here is not valid UTF-8"
+                                          : fmt::format("the byte 0x{:02x} is not valid UTF-8 here",
+                                                        static_cast<unsigned char>(text_[at_])),
+                       "save the file as UTF-8");
   }
 
   Diag not_ascii(char32_t point) const {
@@ -142,25 +139,20 @@ class Scanner {
     } else if (!is_quote && may_be_in_secret()) {
       character = "a non-ASCII character";
     }
-    Diags diags;
-    diags.error("toml-syntax", here(), character + " is outside quotes, where TOML allows only ASCII").help =
-        help;
-    return diags.all().front();
+    return fatal_error("toml-syntax", here(), character + " is outside quotes, where TOML allows only ASCII",
+                       help);
   }
 
   /// One finding: whatever else is wrong comes from there being two sides.
   Diag merge_conflict() const {
-    Diags diags;
-    diags.error("merge-conflict", here(), "the file has an unresolved git merge conflict").help =
-        "keep the version that you want, and remove the lines that start with <<<<<<<, ======= and >>>>>>>";
-    return diags.all().front();
+    return fatal_error(
+        "merge-conflict", here(), "the file has an unresolved git merge conflict",
+        "keep the version that you want, and remove the lines that start with <<<<<<<, ======= and >>>>>>>");
   }
 
   Diag too_deep() const {
-    Diags diags;
-    diags.error("nesting-too-deep", here(),
-                fmt::format("this value is nested more than {} levels deep", kDeepestNesting));
-    return diags.all().front();
+    return fatal_error("nesting-too-deep", here(),
+                       fmt::format("this value is nested more than {} levels deep", kDeepestNesting));
   }
 
   std::string file_;
@@ -184,19 +176,13 @@ bool is_utf16(std::string_view text) {
 }  // namespace
 
 std::optional<Diag> scan(const std::string& file, std::string_view text) {
-  Diags diags;
-  if (is_utf16(text)) {
-    diags
-        .error("not-utf8", {.file = file, .line = 1, .column = 1, .end_line = 1, .end_column = 2},
-               "the file is encoded as UTF-16; expected UTF-8")
-        .help = "save the file as UTF-8";
-    return diags.all().front();
-  }
+  if (is_utf16(text))
+    return fatal_error("not-utf8", {.file = file, .line = 1, .column = 1, .end_line = 1, .end_column = 2},
+                       "the file is encoded as UTF-16; expected UTF-8", "save the file as UTF-8");
   if (text.size() <= kLargestFile) return Scanner(file, text).run();
-  diags.error("file-too-large", {},
-              fmt::format("`{}` is larger than {} MiB, the limit for one configuration file", file,
-                          kLargestFile >> 20));
-  return diags.all().front();
+  return fatal_error("file-too-large", {},
+                     fmt::format("`{}` is larger than {} MiB, the limit for one configuration file", file,
+                                 kLargestFile >> 20));
 }
 
 int start_of_statement(std::string_view text, int line) {

@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/diag.h"
 
@@ -23,5 +24,14 @@ int start_of_statement(std::string_view text, int line);
 /// How many lines the statement takes that the text begins with; 0 where its brackets or strings are not
 /// closed.
 int lines_of_statement(std::string_view text);
+
+/// An error that is returned instead of collected, because reading stops at it.
+inline Diag fatal_error(std::string slug, const Span& span, std::string message, std::string help = {}) {
+  return {.slug = std::move(slug),
+          .message = std::move(message),
+          .span = span,
+          .notes = {},
+          .help = std::move(help)};
+}
 
 }  // namespace kiln::config

@@ -112,13 +112,11 @@ Diag defined_twice(const SyntaxError& error) {
   const std::vector<std::string> path = path_of(error.text, error.span.line);
   const std::string_view line = line_at(error.text, error.span.line);
   const bool header = trim(line).starts_with('[');
-  Diags diags;
   const std::string name = last_quoted(error.message);
-  if (!header && name != path.back() && !name.ends_with('.' + path.back())) {  // within `{ … }`
-    diags.error("duplicate-definition", error.span, fmt::format("{} is defined twice", in_backticks(name)));
-    return diags.all().front();
-  }
-  Diag& diag = diags.error(
+  if (!header && name != path.back() && !name.ends_with('.' + path.back()))  // within `{ … }`
+    return fatal_error("duplicate-definition", error.span,
+                       fmt::format("{} is defined twice", in_backticks(name)));
+  Diag diag = fatal_error(
       "duplicate-definition", error.span,
       fmt::format("{} is defined twice", header ? '[' + join(path, ".") + ']' : in_backticks(path.back())));
   const std::size_t first = std::min(line.find_first_not_of(" \t"), line.size());
@@ -231,8 +229,7 @@ Diag explain(const SyntaxError& error) {
   const std::string_view line = line_at(error.text, error.span.line);
   const bool inside = start < error.span.line;
   const bool never_closed = inside && (begins_statement(line) || is_at_the_end(error));
-  Diags diags;
-  Diag& diag = diags.error("toml-syntax", error.span, in_our_words(error.message));
+  Diag diag = fatal_error("toml-syntax", error.span, in_our_words(error.message));
   if (error.message.find("after '\\r'") != std::string::npos) {
     diag.message = "a line ends with a carriage return (CR) but no line feed (LF)";
     diag.help = "save the file with Linux (LF) or Windows (CRLF) line endings";
@@ -250,7 +247,7 @@ Diag explain(const SyntaxError& error) {
     if (!meant->message.empty()) diag.message = meant->message;
     diag.help = meant->help;
   }
-  return diags.all().front();
+  return diag;
 }
 
 void point_above_secret(std::string_view text, Diag& diag) {
