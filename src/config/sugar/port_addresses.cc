@@ -112,17 +112,12 @@ class SwitchAddresses {
   }
 
  private:
-  const Subnet* subnet_with(const Ip& ip) const {
-    const auto found =
-        std::ranges::find_if(subnets_, [&](const Subnet& subnet) { return subnet.has_host(ip); });
-    return found == subnets_.end() ? nullptr : &*found;
-  }
-
   void read_pools() {
     for (const std::string& text : on_.texts("pool")) {
       const std::vector<std::string> ends = split(text, '-');
       const IpRange range{valid_ip(ends.front()), valid_ip(ends.back())};
-      if (subnet_with(range.first) && subnet_with(range.first) == subnet_with(range.last))
+      if (subnet_with(subnets_, range.first) &&
+          subnet_with(subnets_, range.first) == subnet_with(subnets_, range.last))
         ranges_.push_back(range);
       else
         to_.diags()
@@ -139,9 +134,9 @@ class SwitchAddresses {
   }
 
   void read_port(RowSpec& row) {
-    for (const Ip& ip : ips_of(row)) claim(ip, row, "addresses");
+    for (const Ip& ip : ips_of(row)) claim(ip, row.places.at("addresses"));
     if (const auto ip = Ip::parse(network::Row(row).entry("options", "virtual-ip")))
-      claim(*ip, row, "options.virtual-ip");
+      claim(*ip, row.places.at("options.virtual-ip"));
     const char* const given = row.places.has("ip") ? "ip" : "mac";
     const std::string& type = row.text("type");
     if (!network::address_entries(row).empty()) {
@@ -158,7 +153,7 @@ class SwitchAddresses {
     if (port.mac.empty()) port.mac = inputs_.kept.assign_mac(row);
     for (const std::string& text : row.texts("ip")) {
       check_written_ip(row, port.ips.emplace_back(valid_ip(text)));
-      claim(port.ips.back(), row, "ip");
+      claim(port.ips.back(), row.places.at("ip"));
     }
     for (const Subnet& subnet : subnets_) {
       const Ip own = eui64_address(subnet.network, parse_mac(port.mac).value_or(0));
@@ -167,13 +162,13 @@ class SwitchAddresses {
     }
   }
 
-  void claim(const Ip& ip, const RowSpec& row, const char* key) {
+  void claim(const Ip& ip, const Span& place) {
     pool_.reserve(ip);
-    written_.emplace(ip, row.places.at(key));
+    written_.emplace(ip, place);
   }
 
   void check_written_ip(const RowSpec& row, const Ip& ip) {
-    const Subnet* subnet = subnet_with(ip);
+    const Subnet* subnet = subnet_with(subnets_, ip);
     // A port may be the gateway, such as a firewall, if no router is.
     const bool is_routers =
         subnet && subnet->gateway == ip && !to_.model().links_of(to_.model().at(on_)).empty();
@@ -188,14 +183,10 @@ class SwitchAddresses {
   }
 
   void reserve_routers_and_services() {
-    const auto claim_for = [&](const Ip& ip, const Span& place) {
-      pool_.reserve(ip);
-      written_.emplace(ip, place);
-    };
-    for (const Subnet& subnet : subnets_) claim_for(subnet.gateway, on_.places.at("gateway"));
+    for (const Subnet& subnet : subnets_) claim(subnet.gateway, on_.places.at("gateway"));
     for (const network::Link& link : to_.model().links_of(to_.model().at(on_)))
       for (const Ip& ip : ips_of(*link.router_port))
-        claim_for(ip, link.router_port->spec()->places.at("networks"));
+        claim(ip, link.router_port->spec()->places.at("networks"));
     reserve_own(inputs_.services);
   }
 
@@ -235,7 +226,7 @@ class SwitchAddresses {
     if (port.pin == nullptr) return;
     for (const Ip& ip : port.pin->ips) {
       if (port.has_version(ip.v6)) continue;
-      if (!subnet_with(ip)) {
+      if (!subnet_with(subnets_, ip)) {
         to_.diags()
             .warning("stale-pin", port.pin->place,
                      fmt::format(
@@ -267,7 +258,7 @@ class SwitchAddresses {
     const auto live = inputs_.kept.live().of_port.find(port.row->key());
     if (live == inputs_.kept.live().of_port.end()) return;
     for (const Ip& ip : live->second) {
-      if (!subnet_with(ip) || port.has_version(ip.v6)) continue;
+      if (!subnet_with(subnets_, ip) || port.has_version(ip.v6)) continue;
       if (!pool_.reserve(ip)) report_in_use(port, ip);
       port.take(ip);
     }
@@ -367,7 +358,7 @@ class SwitchAddresses {
     if (subnets_.empty() || !(row.text("type").empty() || row.text("type") == "external")) return;
     to_.at(on_.places.at("subnet"));
     for (const Ip& ip : ips_of(row))
-      if (const Subnet* subnet = subnet_with(ip); subnet && !subnet->dhcp.empty())
+      if (const Subnet* subnet = subnet_with(subnets_, ip); subnet && !subnet->dhcp.empty())
         to_.set_default(row, ip.v6 ? "dhcpv6-options" : "dhcpv4-options", subnet->dhcp);
     quote_host_name(row);
   }

@@ -33,9 +33,15 @@ struct Subnet {
   Prefix network;
   Ip gateway;        ///< also the address of the DHCP server, so it is reserved even without a router
   std::string dhcp;  ///< its DHCP option set, or ""
-
-  bool has_host(const Ip& ip) const { return IpRange::hosts_of(network).contains(ip); }
 };
+
+/// The element of a vector of subnets that has `ip` among its host addresses, or null.
+auto subnet_with(auto& subnets, const Ip& ip) -> decltype(subnets.data()) {
+  for (auto& subnet : subnets)
+    if (IpRange::hosts_of(subnet.network).contains(ip)) return &subnet;
+  return nullptr;
+}
+
 inline bool uses_slaac(const RowSpec& on) {
   return on.text("ipv6-mode") != "dhcpv6-stateful";
 }

@@ -93,19 +93,13 @@ class SubnetExpansion {
     subnets_.push_back({.network = network, .gateway = hosts.first, .dhcp = ""});
   }
 
-  Subnet* subnet_with(const Ip& ip) {
-    const auto found =
-        std::ranges::find_if(subnets_, [&](const Subnet& subnet) { return subnet.has_host(ip); });
-    return found == subnets_.end() ? nullptr : &*found;
-  }
-
   void read_gateways() {
     if (router_port_)
       for (const Ip& ip : ips_of(*router_port_))
-        if (Subnet* subnet = subnet_with(ip)) subnet->gateway = ip;
+        if (Subnet* subnet = subnet_with(subnets_, ip)) subnet->gateway = ip;
     std::set<Prefix> seen;
     for (const std::string& text : on_.texts("gateway")) {
-      Subnet* subnet = subnet_with(valid_ip(text));
+      Subnet* subnet = subnet_with(subnets_, valid_ip(text));
       if (subnet && seen.insert(subnet->network).second)
         subnet->gateway = valid_ip(text);
       else
