@@ -6,17 +6,13 @@
 #include "import/import.h"
 #include "model/bgp.h"
 #include "network/ports.h"
+#include "network/row.h"
 #include "resources/bgp/bgp.h"
 
 // config/sugar/expand_bgp.cc and expand_uplink.cc, backwards.
 
 namespace kiln::importer {
 namespace {
-
-std::string option_of(const RowSpec& row, const char* key) {
-  const auto& options = std::get<TextMap>(row.at("options"));
-  return options.contains(key) ? options.at(key) : "";
-}
 
 /// The row of this key, and all whose keys go on from it.
 void erase_rows(Desired& desired, const std::string& key, std::string_view separators) {
@@ -30,7 +26,7 @@ void erase_rows(Desired& desired, const std::string& key, std::string_view separ
 std::set<std::string> advertised_by(const Desired& desired, const RowSpec& gateway) {
   std::set<std::string> kinds;
   for (const RowSpec* port : desired.rows_in(gateway, catalog::logical_router_port()))
-    for (const std::string& kind : split(option_of(*port, "dynamic-routing-redistribute"), ','))
+    for (const std::string& kind : split(network::Row(*port).option("dynamic-routing-redistribute"), ','))
       if (kind != "static") kinds.insert(kind);
   std::set<std::string> routed;
   for (const auto& [key, route] : desired.rows_of(catalog::static_route()))
@@ -60,7 +56,7 @@ void import_speaker(const Facts& facts, const HostName& host, NodeSpec& node, Im
           node.bgp.links[link.interface].addresses.push_back(cidr_text(own));
   const std::set<std::string> kinds = advertised_by(to.desired, *gateway);
   node.bgp.advertise.assign(kinds.begin(), kinds.end());
-  node.bgp.vrf = number_in<int>(option_of(*gateway, "dynamic-routing-vrf-id"));
+  node.bgp.vrf = number_in<int>(network::Row(*gateway).option("dynamic-routing-vrf-id"));
   node.bgp.daemon = "none";
   for (const char* daemon : resources::kBgpDaemons)
     if (const auto* file = facts.seen<FileSeen>(host, resources::last_bgp_configuration(daemon))) {
@@ -91,7 +87,7 @@ void import_uplink(Desired& desired, const std::string& router) {
       uplink.addresses = {rule->text("external-ip")};
     }
   if (const RowSpec* port = desired.find(catalog::logical_router_port(), router + "/uplink"))
-    uplink.mtu = number_in<int>(option_of(*port, "gateway_mtu")).value_or(0);
+    uplink.mtu = number_in<int>(network::Row(*port).option("gateway_mtu")).value_or(0);
   uplink.source_check =
       desired.find(catalog::switch_acl(), "uplink." + router + "/inbound.spoofed") != nullptr;
   row.uplinks = {uplink};

@@ -23,11 +23,6 @@
 namespace kiln::importer {
 namespace {
 
-std::string content_of(const Facts& facts, const HostName& host, const FileLook& look) {
-  const auto* file = facts.seen<FileSeen>(host, look);
-  return file ? file->content : "";
-}
-
 std::vector<std::string> holders_on(const Facts& facts, const HostName& host) {
   std::vector<std::string> holders = daemons_with_certificate();
   for (std::string& client : resources::clients_seen_on(facts, host)) holders.push_back(std::move(client));

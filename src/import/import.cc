@@ -94,31 +94,14 @@ Result<> all_seen(const std::vector<Probe>& probes, const Facts& facts) {
   return {};
 }
 
-/// "# made by kiln for edge:chassis/n1; …"
-std::string cluster_of_file(const FileSeen& file) {
-  const std::size_t at = file.content.find(resources::kFileMark);
-  if (at == std::string::npos) return "";
-  const std::size_t from = at + std::string(resources::kFileMark).size();
-  return file.content.substr(from, file.content.find(':', from) - from);
-}
-
-/// The text after `start` up to the first of the characters in `ends`; "" if `start` does not occur.
-std::string between(const std::string& text, std::string_view start, const char* ends) {
-  const std::size_t at = text.find(start);
-  if (at == std::string::npos) return "";
-  const std::size_t from = at + start.size();
-  return text.substr(from, text.find_first_of(ends, from) - from);
-}
-
 /// Without these the first apply would open what kiln has closed. Nodes are let in by addresses, others by
 /// networks.
 void import_confinement(const Facts& facts, const HostName& host, Desired& to) {
-  const auto* options =
-      facts.seen<FileSeen>(host, FileLook{resources::server_environment_path(Database::southbound)});
-  if (options && options->content.contains("pssl:" + std::to_string(resources::kUnrestrictedPort)))
-    to.central.rbac = true;
-  if (options && options->content.contains(resources::kOnlyTls13)) to.central.tls.min_version = "1.3";
-  if (const std::string ciphers = options ? between(options->content, "--ssl-ciphers=", " \"'\n") : "";
+  const std::string options =
+      content_of(facts, host, {resources::server_environment_path(Database::southbound)});
+  if (options.contains("pssl:" + std::to_string(resources::kUnrestrictedPort))) to.central.rbac = true;
+  if (options.contains(resources::kOnlyTls13)) to.central.tls.min_version = "1.3";
+  if (const std::string ciphers = between(options, "--ssl-ciphers=", " \"'\n");
       !ciphers.empty() && ciphers != resources::kDefaultCiphers)
     to.central.tls.ciphers = split(ciphers, ':');
   if (const auto* policy = facts.seen<FileSeen>(host, FileLook{resources::kPolicyPath}))
@@ -139,6 +122,18 @@ void note_guess(Imported& to) {
   to.notes["cluster"].push_back(
       "This name is a guess. It goes into the ownership mark of every managed row, so choose it before the "
       "first apply.");
+}
+
+std::string content_of(const Facts& facts, const HostName& host, const FileLook& look) {
+  const auto* file = facts.seen<FileSeen>(host, look);
+  return file ? file->content : "";
+}
+
+std::string between(const std::string& text, std::string_view start, const char* ends) {
+  const std::size_t at = text.find(start);
+  if (at == std::string::npos) return "";
+  const std::size_t from = at + start.size();
+  return text.substr(from, text.find_first_of(ends, from) - from);
 }
 
 std::vector<Probe> import_probes(const Desired& hosts) {
@@ -183,7 +178,9 @@ std::string marked_cluster(const ImportSource& source) {
     const auto* seen = std::get_if<Seen>(&fact);
     const auto* file = seen ? std::get_if<FileSeen>(seen) : nullptr;
     if (!file) continue;
-    if (std::string cluster = cluster_of_file(*file); !cluster.empty()) return cluster;
+    // "# made by kiln for edge:chassis/n1; …"
+    if (std::string cluster = between(file->content, resources::kFileMark, ":"); !cluster.empty())
+      return cluster;
   }
   return "";
 }

@@ -3,6 +3,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "config/writing/toml_values.h"
@@ -76,5 +77,10 @@ void import_bgp(const ImportSource& source, Imported& to);
 std::vector<Probe> import_probes(const Desired& hosts);
 std::vector<Probe> import_unit_probes(const ImportSource& source);
 std::vector<Probe> import_certificate_probes(const ImportSource& source);
+
+/// The content of a file of a host, or "" if it was not seen.
+std::string content_of(const Facts& facts, const HostName& host, const FileLook& look);
+/// What follows the first `start`, up to one of the characters in `ends`. "" if there is no `start`.
+std::string between(const std::string& text, std::string_view start, const char* ends);
 
 }  // namespace kiln::importer

@@ -27,14 +27,6 @@ namespace {
 
 using resources::kIntegrationBridge;
 
-/// The word after `before` in a text, or "".
-std::string word_after(const std::string& text, const std::string& before) {
-  const std::size_t at = text.find(before);
-  if (at == std::string::npos) return "";
-  const std::size_t from = at + before.size();
-  return text.substr(from, text.find_first_of(" \n", from) - from);
-}
-
 /// Others, and 0, which is none, the file does not take.
 void take_probe(std::int64_t ms, Imported& to) {
   if (ms >= kShortestProbeMs && ms <= kLongestProbeMs)
@@ -94,8 +86,7 @@ class Host {
   }
 
   bool is_managed(const std::string& path) const {
-    const auto* file = facts_.seen<FileSeen>(host_, FileLook{path});
-    return file && file->content.starts_with(resources::file_mark(cluster_));
+    return content_of(facts_, host_, {path}).starts_with(resources::file_mark(cluster_));
   }
 
   void read_podman() {
@@ -237,9 +228,8 @@ class Host {
         bridge.port = name;
     }
     if (const auto mtu = resources::managed_mtu(facts_, host_, bridge.name); mtu > 0) bridge.mtu = mtu;
-    const auto* unit =
-        facts_.seen<FileSeen>(host_, FileLook{resources::unit_path(resources::bridge_unit(bridge.name))});
-    if (unit) bridge.address = word_after(unit->content, "address replace ");
+    const FileLook unit{resources::unit_path(resources::bridge_unit(bridge.name))};
+    bridge.address = between(content_of(facts_, host_, unit), "address replace ", " \n");
   }
 
   /// In a deployment that kiln manages already, only kiln's own mappings are imported.

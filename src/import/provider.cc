@@ -23,11 +23,6 @@
 namespace kiln::importer {
 namespace {
 
-std::string provider_file_on(const Facts& facts, const HostName& host, const std::string& path) {
-  const auto* file = facts.seen<FileSeen>(host, FileLook{path});
-  return file == nullptr ? "" : file->content;
-}
-
 /// Without the keys that kiln adds for each node. Nothing if the file is damaged.
 std::optional<ProviderSpec> decode_provider(const std::string& text) {
   std::vector<std::string> lines = split(text, '\n');
@@ -101,13 +96,12 @@ void refer_to_variables(Imported& to) {
 
 void import_provider_settings(const Facts& facts, const HostName& host, ProviderSpec provider, Imported& to) {
   provider.program =
-      provider_program_in(provider_file_on(facts, host, resources::unit_path(resources::kProviderUnit)));
+      provider_program_in(content_of(facts, host, {resources::unit_path(resources::kProviderUnit)}));
   const resources::Admitted admitted = resources::admitted_on(facts, host);
   if (const auto clients = admitted.find(provider.port); clients != admitted.end())
     provider.clients.assign(clients->second.begin(), clients->second.end());
   to.desired.provider = std::move(provider);
-  import_declared_networks(provider_file_on(facts, host, std::string(kProviderDirectory) + "/networks.json"),
-                           to);
+  import_declared_networks(content_of(facts, host, {std::string(kProviderDirectory) + "/networks.json"}), to);
   refer_to_variables(to);
 }
 
@@ -117,8 +111,7 @@ void import_provider(const ImportSource& source, Imported& to) {
   std::vector<std::string> nodes;
   bool has_settings = false;
   for (const NodeSpec* host : source.hosts.nodes_in_file_order()) {
-    const std::string text =
-        provider_file_on(source.facts, host->name, resources::provider_configuration_path());
+    const std::string text = content_of(source.facts, host->name, {resources::provider_configuration_path()});
     if (!text.starts_with(resources::file_mark(to.desired.cluster.name))) continue;
     nodes.push_back(source.names.at(host->name));
     if (std::optional<ProviderSpec> provider = decode_provider(text);
