@@ -28,12 +28,6 @@ namespace kiln::importer {
 namespace {
 
 /// Tables of the northbound that the file has no words for.
-/// With these, the rows also have the columns that a configuration cannot express.
-void add_whole_tables(std::vector<Probe>& probes) {
-  for (const RowKind* kind : catalog::row_kinds())
-    probes.push_back({kCluster, RowsLook{Database::northbound, kind->table, {}}});
-}
-
 const std::vector<std::string>& other_tables() {
   static const std::vector<std::string> kTables = {"Network_Function", "Network_Function_Group",
                                                    "Sample_Collector", "Sampling_App"};
@@ -42,6 +36,17 @@ const std::vector<std::string>& other_tables() {
 
 RowsLook table_look(const std::string& table) {
   return {Database::northbound, table, {"external_ids"}};
+}
+
+std::vector<Probe> northbound_probes() {
+  std::vector<Probe> probes;
+  for (const RowKind* kind : catalog::row_kinds()) probes.push_back({kCluster, resources::look_of(*kind)});
+  probes.push_back({kCluster, resources::global_settings_look()});
+  for (const std::string& table : other_tables()) probes.push_back({kCluster, table_look(table)});
+  // With these, the rows also have the columns that a configuration cannot express.
+  for (const RowKind* kind : catalog::row_kinds())
+    probes.push_back({kCluster, RowsLook{Database::northbound, kind->table, {}}});
+  return probes;
 }
 
 void note_other_tables(const Facts& facts, Imported& to) {
@@ -118,7 +123,9 @@ void import_confinement(const Facts& facts, const HostName& host, Desired& to) {
 
 }  // namespace
 
-void note_guess(Imported& to) {
+void name_cluster(const std::string& name, Imported& to) {
+  to.desired.cluster.name = name.empty() ? "imported" : name;
+  if (!name.empty()) return;
   to.notes["cluster"].push_back(
       "This name is a guess. It goes into the ownership mark of every managed row, so choose it before the "
       "first apply.");
@@ -165,11 +172,8 @@ std::vector<Probe> import_probes(const Desired& hosts) {
                                  resources::ports_look(), resources::interfaces_look()})
       add(rows);
   }
-  for (const RowKind* kind : catalog::row_kinds()) probes.push_back({kCluster, resources::look_of(*kind)});
+  std::ranges::move(northbound_probes(), std::back_inserter(probes));
   probes.push_back({kCluster, resources::connections_look(Database::northbound)});
-  probes.push_back({kCluster, resources::global_settings_look()});
-  for (const std::string& table : other_tables()) probes.push_back({kCluster, table_look(table)});
-  add_whole_tables(probes);
   return probes;
 }
 
@@ -211,9 +215,8 @@ Result<Imported> import_hosts(const Desired& hosts, const std::map<std::string, 
 Imported imported_from(const ImportSource& source, const std::string& cluster) {
   Imported imported;
   const std::string marked = marked_cluster(source);
-  imported.desired.cluster.name = !cluster.empty() ? cluster : !marked.empty() ? marked : "imported";
+  name_cluster(cluster.empty() ? marked : cluster, imported);
   imported.desired.cluster.adopt = imported.desired.cluster.name != marked;
-  if (cluster.empty() && marked.empty()) note_guess(imported);
   import_nodes(source, imported);
   for (const auto& [host, name] : source.names) import_confinement(source.facts, host, imported.desired);
   if (!imported.desired.cluster.adopt) import_certificates(source, imported);
@@ -228,11 +231,7 @@ Imported imported_from(const ImportSource& source, const std::string& cluster) {
 
 Result<Imported> import_northbound(const Desired& source, const std::string& cluster, bool with_api,
                                    engine::Seams& seams, const engine::Limits& limits) {
-  std::vector<Probe> probes;
-  for (const RowKind* kind : catalog::row_kinds()) probes.push_back({kCluster, resources::look_of(*kind)});
-  probes.push_back({kCluster, resources::global_settings_look()});
-  for (const std::string& table : other_tables()) probes.push_back({kCluster, table_look(table)});
-  add_whole_tables(probes);
+  const std::vector<Probe> probes = northbound_probes();
   Facts facts = observe(source, probes, seams, limits);
   if (auto why = facts.cause(kCluster, probes.front().look))
     return fail(ErrorCode::unreachable, std::move(*why));
@@ -247,7 +246,7 @@ Result<Imported> import_northbound(const Desired& source, const std::string& clu
   }
   const bool has_one_owner = owners.size() == 1 && config::is_normal(Format::label, *owners.begin());
   Imported imported;
-  imported.desired.cluster.name = !cluster.empty() ? cluster : has_one_owner ? *owners.begin() : "imported";
+  name_cluster(cluster.empty() && has_one_owner ? *owners.begin() : cluster, imported);
   imported.desired.cluster.adopt = has_unmarked;
   imported.desired.cluster.adopt_api = with_api && api_rows > 0;
   if (!names.empty()) imported.notes[""] = std::move(names);
@@ -255,7 +254,6 @@ Result<Imported> import_northbound(const Desired& source, const std::string& clu
     imported.notes[""].push_back("Not imported: " + count_of(api_rows, "row", "rows") +
                                  " of `kiln serve`. --api imports them.");
   imported.desired.northbound = source.northbound;
-  if (cluster.empty() && !has_one_owner) note_guess(imported);
   if (owners.contains(imported.desired.cluster.name))
     imported.notes["cluster"].emplace_back(
         "A kiln configuration with this name already manages rows in the database, and this file replaces "

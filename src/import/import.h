@@ -61,8 +61,8 @@ struct ImportSource {
 /// The deployment whose marks the hosts hold, or "".
 std::string marked_cluster(const ImportSource& source);
 void import_nodes(const ImportSource& source, Imported& to);
-/// That the deployment's name is one.
-void note_guess(Imported& to);
+/// Names the cluster. If `name` is "", it guesses one and notes that.
+void name_cluster(const std::string& name, Imported& to);
 /// Rows of the kinds that the file has; what else the northbound holds becomes a note.
 void import_network(const Facts& facts, Imported& to);
 /// Removes a row that is in Imported::adopted, with its children and the references to it, and adds a note.

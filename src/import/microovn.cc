@@ -149,10 +149,9 @@ Result<Imported> import_microovn(const std::string& tree, const std::string& clu
     return fail(ErrorCode::not_found,
                 "neither " + tree + " nor any directory in it contains " + kEnvironment);
   Imported to;
-  to.desired.cluster.name = cluster.empty() ? "imported" : cluster;
+  name_cluster(cluster, to);
   to.desired.cluster.adopt = true;
   to.desired.central.election_timer_ms = kElectionTimerMs;
-  if (cluster.empty()) note_guess(to);
 
   std::map<std::string, std::string> variables;
   KILN_TRY_ASSIGN(const std::string status, recorded.status());

@@ -176,7 +176,6 @@ class Host {
       node_.encap.ips = ips;
       node_.encap.ip = ids.at(resources::kEncapDefault).value_or("");
     }
-    if (to_.desired.cluster.central_ips.empty()) remotes_ = ids.at("ovn-remote").value_or("");
   }
 
   void read_bridges() {
@@ -279,18 +278,12 @@ class Host {
     }
   }
 
- public:
-  /// Where it finds the southbound.
-  const std::string& remotes() const { return remotes_; }
-
- private:
   const Facts& facts_;
   HostName host_;
   std::string cluster_;
   Imported& to_;
   NodeSpec& node_;
   std::vector<std::string>& notes_;
-  std::string remotes_;
 };
 
 /// Moves log levels to [logging] if every node that runs the daemon has the same ones.
@@ -315,10 +308,10 @@ void import_nodes(const ImportSource& source, Imported& to) {
   std::string remotes;
   bool centrals = false;
   for (const NodeSpec* host : source.hosts.nodes_in_file_order()) {
-    Host reader(source, *host, to);
-    reader.read();
+    Host(source, *host, to).read();
     centrals = centrals || to.desired.nodes.at(source.names.at(host->name)).has("central");
-    if (remotes.empty()) remotes = reader.remotes();
+    const ovsdb::Value* ids = resources::switch_external_ids(source.facts, host->name);
+    if (ids && remotes.empty()) remotes = ids->at("ovn-remote").value_or("");
   }
   hoist_common_logging(to.desired);
   const auto* connections =

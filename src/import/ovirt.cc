@@ -83,8 +83,7 @@ Result<Imported> import_ovirt_tree(const std::string& tree, const std::string& c
   }
   Imported imported;
   Desired& desired = imported.desired;
-  desired.cluster.name = cluster.empty() ? "imported" : cluster;
-  if (cluster.empty()) note_guess(imported);
+  name_cluster(cluster, imported);
   settings.import_to(imported);
   desired.provider.listen = {"0.0.0.0", "::"};
   const std::string key =
