@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/ip.h"
+#include "base/json_text.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "config/decoding/format.h"
@@ -43,10 +44,6 @@ struct ContainerRequest {
   /// remove the port of another one.
   std::string link() const { return "kc-" + pki::sha256(id + '/' + network).substr(0, 12); }
 };
-
-std::string netavark_line(const nlohmann::json& value) {
-  return value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n';
-}
 
 /// netavark writes null for a field that is not set.
 template <typename T>
@@ -165,7 +162,7 @@ std::string container_status(const ContainerPort& port, const std::string& inter
   }
   nlohmann::json status{{"dns_server_ips", port.dns_servers}, {"dns_search_domains", port.search_domains}};
   status["interfaces"][interface] = {{"mac_address", port.mac}, {"subnets", subnets}};
-  return netavark_line(status);
+  return json_line(status) + '\n';
 }
 
 Result<std::string> set_up_container(const ContainerRequest& request, const std::string& netns,
@@ -183,7 +180,7 @@ Result<std::string> set_up_container(const ContainerRequest& request, const std:
        .netns = netns,
        .inner = request.interface,
        .port = port.name,
-       .quoted_port = ovsdb_string(port.name),
+       .quoted_port = json_line(port.name),
        .mac = port.mac,
        .addresses = port.addresses,
        .mtu = port.mtu,
@@ -200,7 +197,7 @@ Result<std::string> answer_netavark(const std::vector<std::string>& words, const
   const auto is = [&](const char* verb, std::size_t count) {
     return words.size() == count && words[0] == verb;
   };
-  if (is("info", 1)) return netavark_line({{"version", host.version}, {"api_version", "1.0.0"}});
+  if (is("info", 1)) return json_line({{"version", host.version}, {"api_version", "1.0.0"}}) + '\n';
   if (!is("create", 1) && !is("sweep", 1) && !is("setup", 2) && !is("teardown", 2))
     return fail(ErrorCode::precondition,
                 "expected `info`, `create`, `sweep`, `setup NETNS` or `teardown NETNS`");
@@ -218,7 +215,7 @@ Result<std::string> answer_netavark(const std::vector<std::string>& words, const
 }
 
 std::string netavark_error(const Error& error) {
-  return netavark_line({{"error", error.text()}});
+  return json_line({{"error", error.text()}}) + '\n';
 }
 
 }  // namespace kiln::guests

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "base/text.h"
 #include "base/uuid.h"
 #include "guests/libvirt_xml.h"
@@ -52,7 +53,7 @@ Result<> run_capabilities_hook(const VdsmHost& host) {
     nlohmann::json& ids = capabilities["openstack_binding_host_ids"];
     if (!ids.is_object()) ids = nlohmann::json::object();
     ids[kVdsmPlugin] = id;
-    return capabilities.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    return json_line(capabilities);
   });
 }
 

@@ -5,19 +5,18 @@
 #include <utility>
 #include <vector>
 
-namespace kiln::guests {
+#include "base/json_text.h"
 
-std::string ovsdb_string(const std::string& text) {
-  return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
+namespace kiln::guests {
 
 std::vector<std::string> interface_settings(const std::string& port,
                                             std::vector<std::pair<std::string, std::string>> ids) {
   ids.emplace_back("iface-status", "active");
   ids.emplace_back("iface-id", port);
   std::vector<std::string> settings;
+  // ovs-vsctl reads a quoted string as JSON.
   for (const auto& [key, value] : ids)
-    if (!value.empty()) settings.push_back("external_ids:" + key + '=' + ovsdb_string(value));
+    if (!value.empty()) settings.push_back("external_ids:" + key + '=' + json_line(value));
   return settings;
 }
 

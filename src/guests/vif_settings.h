@@ -6,9 +6,6 @@
 
 namespace kiln::guests {
 
-/// A string in the syntax of ovs-vsctl(8).
-std::string ovsdb_string(const std::string& text);
-
 /// The arguments of `ovs-vsctl set Interface` that bind an interface to `port`. `ids` are further keys of
 /// external_ids; those without a value are left out.
 std::vector<std::string> interface_settings(const std::string& port,

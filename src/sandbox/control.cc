@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "base/json_text.h"
 #include "base/seams.h"
 #include "base/text.h"
 #include "ovsdb/deadline.h"
@@ -36,8 +37,7 @@ Result<std::string> Control::call(const std::string& command, const std::vector<
 
 Result<> Control::send(const std::string& command, const std::vector<std::string>& arguments) {
   const nlohmann::json request{{"id", 0}, {"method", command}, {"params", arguments}};
-  return stream_->write(request.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
-                        ovsdb::Deadline(kControlTimeout));
+  return stream_->write(json_line(request), ovsdb::Deadline(kControlTimeout));
 }
 
 Result<std::string> Control::receive(const std::string& command) {
