@@ -80,8 +80,9 @@ Writer::Writer(ovsdb::Replica& replica, Store& store, const std::atomic<bool>& i
       name_(hexadecimal(SystemRandom().bytes(8))) {}
 
 std::string Writer::sequence_value(const char* key) const {
-  const ovsdb::Row* const row = store_.row(catalog::dns(), sequence::row_uuid());
-  return row == nullptr ? "" : ovsdb::column(*row, "external_ids").at(key).value_or("");
+  return ovsdb::column(store_.columns_of(catalog::dns(), sequence::row_uuid()), "external_ids")
+      .at(key)
+      .value_or("");
 }
 
 bool Writer::another_server_waits() const {

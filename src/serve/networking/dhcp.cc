@@ -99,9 +99,8 @@ network::SubnetOptions announcements_of(Call& call, const Json& subnet) {
 }
 
 TextMap dhcp_options_of(Call& call, const Json& subnet) {
-  const ovsdb::Row* const row =
-      call.draft.store().row(catalog::dhcp_options(), Uuid::parse(text(subnet, "id")).value_or(Uuid{}));
-  TextMap stored = row == nullptr ? TextMap() : unmanaged_options_of(*row);
+  const Uuid row = Uuid::parse(text(subnet, "id")).value_or(Uuid{});
+  TextMap stored = unmanaged_options_of(call.draft.store().columns_of(catalog::dhcp_options(), row));
   TextMap options = announcements_of(call, subnet).dhcp();
   if (call.settings.is_ovirt) keep_ovirt_options(call, subnet, stored, options);
   options.merge(stored);

@@ -21,11 +21,9 @@ bool is_secured_by_api(const Object& port) {
 }
 
 std::string localnet_name(const Store& store, const Object& network) {
-  const ovsdb::Row* on = store.row(catalog::logical_switch(), network.row);
-  const std::optional<Uuid> port = on == nullptr ? std::nullopt : localnet_of(store, *on);
-  return port ? ovsdb::column(*store.row(catalog::logical_switch_port(), *port), "name")
-                    .as_string()
-                    .value_or("")
+  const std::optional<Uuid> port =
+      localnet_of(store, store.columns_of(catalog::logical_switch(), network.row));
+  return port ? text_in(*store.row(catalog::logical_switch_port(), *port), "name")
               : "localnet-" + network.id();
 }
 

@@ -21,9 +21,8 @@ constexpr std::size_t kLongestName = 253;
 bool is_name_of_another(Call& call, const Object& network, const Revision& port, const std::string& host) {
   const Store& store = call.draft.store();
   for (const Uuid& uuid : store.members_of(network.row))
-    if (const ovsdb::Row* const row = store.row(catalog::dns(), uuid);
-        row != nullptr && !rows::has_mark_of(*row, kApiOwner) &&
-        ovsdb::column(*row, "records").find(host) != nullptr)
+    if (const ovsdb::Row& row = store.columns_of(catalog::dns(), uuid);
+        !rows::has_mark_of(row, kApiOwner) && ovsdb::column(row, "records").find(host) != nullptr)
       return true;
   return std::ranges::any_of(call.draft.find(Type::port, "dns_name", host), [&](const Object* other) {
     return text(other->doc, "network_id") == network.id() && text(other->doc, "project_id") != port.project();

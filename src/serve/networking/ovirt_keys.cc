@@ -129,9 +129,8 @@ OwnKeys ovirt_keys_of(Call& call, Type type, const Object& object, RowSet& rows)
 }  // namespace
 
 std::vector<std::string> exclude_ips_of(const Store& store, const Object& network) {
-  const ovsdb::Row* const row = store.row(catalog::logical_switch(), network.row);
-  return config::words_of(
-      row == nullptr ? "" : ovsdb::column(*row, "other_config").at("exclude_ips").value_or(""));
+  const ovsdb::Row& row = store.columns_of(catalog::logical_switch(), network.row);
+  return config::words_of(ovsdb::column(row, "other_config").at("exclude_ips").value_or(""));
 }
 
 void add_ovirt_keys(Call& call, Type type, const Object& object, RowSet& rows) {

@@ -191,7 +191,7 @@ Outcome<> release_port(Call& call, const Json& port) {
 
 void present_port(Call& call, const Object& port, Json& shown) {
   const Object* const network = call.draft.get(Type::network, text(port.doc, "network_id"));
-  add_port_state(call.draft.store().row(catalog::logical_switch_port(), port.row),
+  add_port_state(call.draft.store().columns_of(catalog::logical_switch_port(), port.row),
                  network == nullptr ? "" : text(network->doc, "dns_domain"), shown);
   if (text(port.doc, "device_owner") == kFloatingIpOwner) shown["status"] = "N/A";
   if (text(port.doc, "device_owner") == kGatewayOwner && gateway_state(call, port) != GatewayState::up)

@@ -181,8 +181,7 @@ std::string ensure_default_group(Call& call, const std::string& own_project) {
 
 std::string port_group_name(const Call& call, const Object& group) {
   const Store& store = call.draft.store();
-  if (const ovsdb::Row* row = store.row(catalog::port_group(), group.row))
-    return ovsdb::column(*row, "name").as_string().value_or("");
+  if (const ovsdb::Row* row = store.row(catalog::port_group(), group.row)) return text_in(*row, "name");
   const bool is_common = call.settings.is_ovirt && text(group.doc, "name") == kOvirtDefaultGroup &&
                          text(group.doc, "project_id") == kDefaultProject;
   return is_common && !port_group_named(store, kOvirtDefaultGroup) ? kOvirtDefaultGroup

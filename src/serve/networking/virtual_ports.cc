@@ -34,13 +34,11 @@ bool is_of_a_guest(const Json& port) {
 
 VirtualPort VirtualPort::of(Call& call, const Object& port) {
   if (is_of_a_guest(port.doc)) return {};
-  const ovsdb::Row* const row = call.draft.store().row(catalog::logical_switch_port(), port.row);
-  const std::optional<std::string> note =
-      row == nullptr ? std::nullopt : ovsdb::column(*row, "external_ids").at(kBoundKey);
-  const bool was_virtual = row != nullptr && ovsdb::column(*row, "type").as_string() == "virtual";
-  const bool is_bound =
-      note == "true" || (row != nullptr && !was_virtual && ovsdb::column(*row, "up").as_bool() == true &&
-                         (!note || *note < format_utc(call.now - kReleaseTime)));
+  const ovsdb::Row& row = call.draft.store().columns_of(catalog::logical_switch_port(), port.row);
+  const std::optional<std::string> note = ovsdb::column(row, "external_ids").at(kBoundKey);
+  const bool was_virtual = text_in(row, "type") == "virtual";
+  const bool is_bound = note == "true" || (!was_virtual && ovsdb::column(row, "up").as_bool() == true &&
+                                           (!note || *note < format_utc(call.now - kReleaseTime)));
   for (const Json& fixed : port.doc.at("fixed_ips")) {
     const std::string& address = text(fixed, "ip_address");
     if (!may_have_parents(call, address)) continue;

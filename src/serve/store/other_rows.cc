@@ -262,9 +262,7 @@ void apply_ovirt_changes(const Store& store, Type type, const Uuid& uuid, const 
 
 std::optional<Uuid> localnet_of(const Store& store, const ovsdb::Row& network) {
   for (const Uuid& uuid : column(network, "ports").as_uuids())
-    if (const ovsdb::Row* port = store.row(catalog::logical_switch_port(), uuid);
-        port != nullptr && text_in(*port, "type") == "localnet")
-      return uuid;
+    if (text_in(store.columns_of(catalog::logical_switch_port(), uuid), "type") == "localnet") return uuid;
   return std::nullopt;
 }
 

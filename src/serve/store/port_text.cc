@@ -8,9 +8,8 @@
 
 namespace kiln::serve {
 
-void add_port_state(const ovsdb::Row* row, const std::string& domain, Json& port) {
-  const bool is_up =
-      is_router_port(port) || (row != nullptr && ovsdb::column(*row, "up").as_bool().value_or(false));
+void add_port_state(const ovsdb::Row& row, const std::string& domain, Json& port) {
+  const bool is_up = is_router_port(port) || ovsdb::column(row, "up").as_bool().value_or(false);
   port["status"] = is_up && flag(port, "admin_state_up") ? "ACTIVE" : "DOWN";
   port["binding:vif_type"] = "ovs";
   port["binding:vif_details"] = Json::object();
@@ -27,7 +26,7 @@ void add_port_state(const ovsdb::Row* row, const std::string& domain, Json& port
 PortText::PortText(Json port, const ovsdb::Row& row, const std::string& domain)
     : project_(text(port, "project_id")) {
   port["tenant_id"] = project_;
-  add_port_state(&row, domain, port);
+  add_port_state(row, domain, port);
   Json for_admins = Json::object();
   for (const Attribute& attribute : resource_of(Type::port).attributes)
     if (const auto value = attribute.has(kAdminSees) ? port.find(attribute.name) : port.end();

@@ -8,8 +8,8 @@
 
 namespace kiln::serve {
 
-/// Adds the computed attributes of a port. They depend only on its own row, which is null before it exists.
-void add_port_state(const ovsdb::Row* row, const std::string& domain, Json& port);
+/// Adds the computed attributes of a port. They depend only on its own row, which is empty before it exists.
+void add_port_state(const ovsdb::Row& row, const std::string& domain, Json& port);
 
 /// A port as responses show it. Ports are by far the most numerous objects, so their text is kept ready.
 class PortText {

@@ -23,10 +23,9 @@ Result<ovsdb::Transaction> transaction_of_edits(const std::vector<rows::Edit>& e
 }
 
 /// "static route 10.0.0.0/8"
-std::string row_label(const RowKind& kind, const Uuid& uuid, const ovsdb::Row* row) {
+std::string row_label(const RowKind& kind, const Uuid& uuid, const ovsdb::Row& row) {
   for (const char* column : {"name", "chassis_name", "ip_prefix", "logical_ip", "cidr", "match"})
-    if (const std::string label = row == nullptr ? "" : ovsdb::column(*row, column).as_string().value_or("");
-        !label.empty())
+    if (const std::string label = text_in(row, column); !label.empty())
       return fmt::format("{} `{}`", kind.called, label);
   return fmt::format("{} {}", kind.called, uuid.text());
 }
@@ -58,15 +57,15 @@ void describe_column(const std::string& name, const ovsdb::Value& stored, const 
 
 std::string describe_edit(const rows::Edit& edit, const Store& store) {
   const ovsdb::Row* const stored = store.row(*edit.kind, edit.uuid);
-  if (stored == nullptr) return "create " + row_label(*edit.kind, edit.uuid, &edit.columns);
-  const std::string label = row_label(*edit.kind, edit.uuid, stored);
+  if (stored == nullptr) return "create " + row_label(*edit.kind, edit.uuid, edit.columns);
+  const std::string label = row_label(*edit.kind, edit.uuid, *stored);
   if (edit.verb == rows::Edit::Verb::remove) return "delete " + label;
   std::vector<std::string> parts;
   for (const auto& [name, value] : edit.columns)
     describe_column(name, ovsdb::column(*stored, name), value, parts);
   if (edit.parent && store.parents_of(*edit.kind, edit.uuid) != std::vector{*edit.parent})
     parts.push_back("move it to " + row_label(edit.kind->parent(), *edit.parent,
-                                              store.row(edit.kind->parent(), *edit.parent)));
+                                              store.columns_of(edit.kind->parent(), *edit.parent)));
   return "update " + label + (parts.empty() ? "" : ": " + join(parts, "; "));
 }
 
@@ -85,7 +84,7 @@ std::vector<std::string> RowChanges::describe(const Store& store) const {
   for (const ReferenceChange& change : references)
     lines.push_back(
         fmt::format("{} `{}` of ", change.is_added ? "add it to" : "remove it from", change.column.name) +
-        row_label(*change.column.kind, change.holder, store.row(*change.column.kind, change.holder)));
+        row_label(*change.column.kind, change.holder, store.columns_of(*change.column.kind, change.holder)));
   return lines;
 }
 

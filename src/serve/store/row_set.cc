@@ -81,13 +81,9 @@ void RowSet::add(const RowKind& kind, const Uuid& uuid, const RowValues& values,
 }
 
 void RowSet::set_keys(const Uuid& uuid, const char* column, const OwnKeys& keys) {
-  static const ovsdb::Row kNoRow;
   rows::Edit& edit = wanted_.at(uuid);
-  const ovsdb::Row* const stored = store_.row(*edit.kind, uuid);
-  const ovsdb::Value& current = ovsdb::column(edit.columns.contains(column) ? edit.columns
-                                              : stored == nullptr           ? kNoRow
-                                                                            : *stored,
-                                              column);
+  const ovsdb::Value& current = ovsdb::column(
+      edit.columns.contains(column) ? edit.columns : store_.columns_of(*edit.kind, uuid), column);
   const auto is_set = [&](const OwnKeys::value_type& key) {
     const std::string* const value = current.find(key.first);
     return value == nullptr ? !key.second : *value == key.second;
@@ -103,15 +99,15 @@ void RowSet::set_keys(const Uuid& uuid, const char* column, const OwnKeys& keys)
 }
 
 void RowSet::set_default_options(const Uuid& uuid, const TextMap& options) {
-  const ovsdb::Row* stored = store_.row(*wanted_.at(uuid).kind, uuid);
-  const std::vector<std::string> old_note = split(stored == nullptr ? "" : rows::seen_note(*stored), ' ');
+  const ovsdb::Row& stored = store_.columns_of(*wanted_.at(uuid).kind, uuid);
+  const std::vector<std::string> old_note = split(rows::seen_note(stored), ' ');
   const std::string prefix = "options:";
   OwnKeys keys;
   for (const std::string& word : old_note)
     if (word.starts_with(prefix)) keys[word.substr(prefix.size())];
   std::vector<std::string> note;
   for (const auto& [name, value] : options)
-    if (keys.contains(name) || stored == nullptr || ovsdb::column(*stored, "options").find(name) == nullptr) {
+    if (keys.contains(name) || ovsdb::column(stored, "options").find(name) == nullptr) {
       keys[name] = value;
       note.push_back(prefix + name);
     }
@@ -132,19 +128,17 @@ void RowSet::set_holders(const ReferenceColumn& column, const Uuid& member, cons
 }
 
 RowChanges RowSet::differences() && {
-  static const ovsdb::Row kNoRow;
   for (const auto& [uuid, kind] : existing_)
     if (!wanted_.contains(uuid) && changes_.obstacle.empty())
       changes_.edits.push_back(
           {.verb = rows::Edit::Verb::remove, .kind = kind, .uuid = uuid, .shares_parent = true});
   for (auto& [uuid, edit] : wanted_) {
-    const ovsdb::Row* const stored = store_.row(*edit.kind, uuid);
+    const ovsdb::Row& stored = store_.columns_of(*edit.kind, uuid);
     ovsdb::Row differing;
     for (auto& [name, value] : edit.columns)
-      if (!is_same_value(value, ovsdb::column(stored == nullptr ? kNoRow : *stored, name)))
-        differing.emplace(name, std::move(value));
+      if (!is_same_value(value, ovsdb::column(stored, name))) differing.emplace(name, std::move(value));
     edit.columns = std::move(differing);
-    if (stored == nullptr) edit.verb = rows::Edit::Verb::create;
+    if (store_.row(*edit.kind, uuid) == nullptr) edit.verb = rows::Edit::Verb::create;
     if (!edit.columns.empty() ||
         (edit.parent && store_.parents_of(*edit.kind, uuid) != std::vector{*edit.parent}))
       changes_.edits.push_back(std::move(edit));

@@ -67,6 +67,12 @@ ovsdb::TableColumns Store::monitored() {
   return tables;
 }
 
+const ovsdb::Row& Store::columns_of(const RowKind& kind, const Uuid& uuid) const {
+  static const ovsdb::Row kNoRow;
+  const ovsdb::Row* const found = row(kind, uuid);
+  return found == nullptr ? kNoRow : *found;
+}
+
 void Store::set_own_settings(Settings settings) {
   own_ = std::move(settings);
   changed_[catalog::dns().table].insert(PublishedSettings::row_uuid());
@@ -104,12 +110,10 @@ void Store::replace(const std::string& table, const Uuid& uuid, ovsdb::Row row) 
   changed_[table].insert(uuid);
   // The row of a port that moves to another switch does not change.
   if (table == catalog::logical_switch().table) {
-    static const ovsdb::Row kNone;
-    const ovsdb::Row* const before = find(table, uuid);
+    const ovsdb::Row& before = columns_of(catalog::logical_switch(), uuid);
     ovsdb::Set moved;
     std::ranges::set_symmetric_difference(ovsdb::column(row, "ports").atoms(),
-                                          ovsdb::column(before == nullptr ? kNone : *before, "ports").atoms(),
-                                          std::back_inserter(moved));
+                                          ovsdb::column(before, "ports").atoms(), std::back_inserter(moved));
     note_ports(moved);
   }
   RowStore::put(table, uuid, std::move(row));
@@ -148,9 +152,8 @@ std::string Store::domain_of(const std::string& network) const {
 }
 
 void Store::erase(const std::string& table, const Uuid& uuid) {
-  if (const ovsdb::Row* const network =
-          table == catalog::logical_switch().table ? find(table, uuid) : nullptr)
-    note_ports(ovsdb::column(*network, "ports").atoms());
+  if (table == catalog::logical_switch().table)
+    note_ports(ovsdb::column(columns_of(catalog::logical_switch(), uuid), "ports").atoms());
   changed_[table].insert(uuid);
   references_.forget(uuid);
   RowStore::erase(table, uuid);
@@ -259,8 +262,7 @@ void Store::index_declared_subnets(const Uuid& network) {
 }
 
 const DeclaredNetwork* Store::declared(const Uuid& network) const {
-  const ovsdb::Row* const found = row(catalog::logical_switch(), network);
-  const std::string* const mark = found == nullptr ? nullptr : rows::mark_of(*found);
+  const std::string* const mark = rows::mark_of(columns_of(catalog::logical_switch(), network));
   const auto known = mark == nullptr ? settings_.declared.end() : settings_.declared.find(*mark);
   return known == settings_.declared.end() ? nullptr : &known->second;
 }
@@ -274,8 +276,7 @@ std::optional<Object> Store::decode(Type type, const Uuid& uuid) const {
   if (mark == nullptr || !mark->starts_with(kApiOwner)) return decode_other_row(*this, type, uuid, *found);
   std::optional<Json> doc = read_record(type, *found);
   // A port of oVirt's provider has its id as its name, and another UUID.
-  const std::string id =
-      type == Type::port ? ovsdb::column(*found, "name").as_string().value_or("") : uuid.text();
+  const std::string id = type == Type::port ? text_in(*found, "name") : uuid.text();
   if (!doc || text(*doc, "id") != id) return std::nullopt;
   if (settings_.is_ovirt) apply_ovirt_changes(*this, type, uuid, *found, *doc);
   return Object{.doc = std::move(*doc), .row = uuid};

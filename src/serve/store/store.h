@@ -55,6 +55,8 @@ class Store : public rows::RowStore {
   ovsdb::Operation publication(bool is_from_server) const;
 
   const ovsdb::Row* row(const RowKind& kind, const Uuid& uuid) const { return find(kind.table, uuid); }
+  /// The same, but a row that does not exist has no columns.
+  const ovsdb::Row& columns_of(const RowKind& kind, const Uuid& uuid) const;
   std::optional<Object> load(Type type, const std::string& id) const;
   std::optional<Object> load(Type type, const Uuid& uuid) const;
   /// In ascending order. Without an attribute, all rows of the type. Otherwise the attribute must be indexed;
