@@ -51,6 +51,13 @@ inline std::vector<std::string> texts_in(const Json& list) {
   return texts;
 }
 
+/// The addresses in a list like the `fixed_ips` of a port.
+inline std::vector<std::string> ip_texts_in(const Json& fixed_ips) {
+  std::vector<std::string> texts;
+  for (const Json& fixed : fixed_ips) texts.push_back(text(fixed, "ip_address"));
+  return texts;
+}
+
 /// These read text that was validated.
 inline Ip ip_in(const Json& object, std::string_view key) {
   return Ip::parse(text(object, key)).value_or(Ip{});

@@ -63,13 +63,10 @@ void add_dns_rows(Call& call, const Object& port, const Object& network, RowSet&
   if (text(port.doc, "dns_name").empty() || port.doc.at("fixed_ips").empty()) return;
   const std::string host = host_name_of(port.doc);
   const std::string whole = qualified_name(host, text(network.doc, "dns_domain"));
-  std::vector<std::string> addresses;
   TextMap records;
-  for (const Json& fixed : port.doc.at("fixed_ips")) {
-    addresses.push_back(text(fixed, "ip_address"));
+  for (const Json& fixed : port.doc.at("fixed_ips"))
     records[network::reverse_dns_name(ip_in(fixed, "ip_address"))] = whole;
-  }
-  records[host] = records[whole] = join(addresses, " ");
+  records[host] = records[whole] = join(ip_texts_in(port.doc.at("fixed_ips")), " ");
   const Uuid row = rows.uuid_for("dns");
   rows.add(catalog::dns(), row, {{"records", std::move(records)}});
   // OVN then also answers for the IP version that the port lacks, instead of passing the query on.

@@ -30,10 +30,9 @@ std::optional<std::string> excluded_addresses(Call& call, const Object& network)
   const Store& store = call.draft.store();
   std::vector<std::string> words = exclude_ips_of(store, network);
   const auto gateway_addresses = [&](const Object& port) {
-    std::vector<std::string> addresses;
-    if (text(port.doc, "device_owner") == kGatewayOwner && text(port.doc, "network_id") == network.id())
-      for (const Json& fixed : port.doc.at("fixed_ips")) addresses.push_back(text(fixed, "ip_address"));
-    return addresses;
+    const bool is_gateway =
+        text(port.doc, "device_owner") == kGatewayOwner && text(port.doc, "network_id") == network.id();
+    return is_gateway ? ip_texts_in(port.doc.at("fixed_ips")) : std::vector<std::string>();
   };
   for (const auto& [type, id] : call.draft.changed())
     if (const std::optional<Object> before = type == Type::port ? store.load(type, id) : std::nullopt)

@@ -95,8 +95,7 @@ void add_port_forwarding_rows(Call& call, const Object* /*before*/, const Object
 
 void drop_port_forwardings(Call& call, const std::string& port, const Json& fixed_ips) {
   for (const Object* forwarding : call.draft.find(Type::port_forwarding, "internal_port_id", port))
-    if (std::ranges::count(fixed_ips, text(forwarding->doc, "internal_ip_address"),
-                           [](const Json& fixed) { return text(fixed, "ip_address"); }) == 0)
+    if (std::ranges::count(ip_texts_in(fixed_ips), text(forwarding->doc, "internal_ip_address")) == 0)
       static_cast<void>(release_and_erase(call, Type::port_forwarding, forwarding->doc));
 }
 

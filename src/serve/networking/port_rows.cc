@@ -64,7 +64,9 @@ class HostPortRows {
 
  private:
   const std::string& mac() const { return text(doc_, "mac_address"); }
-  std::string own_entry() const { return addresses_.empty() ? mac() : mac() + ' ' + ip_words(); }
+  std::string own_entry() const {
+    return addresses_.empty() ? mac() : mac() + ' ' + join(ip_texts_in(doc_.at("fixed_ips")), " ");
+  }
 
   /// An address that someone has moved from the port's row to another row, or "".
   std::string address_of_another_port() const {
@@ -100,12 +102,6 @@ class HostPortRows {
     security["port-security"] = flag(doc_, "port_security_enabled");
     security["allowed-addresses"] = std::move(allowed);
     return catalog::port_security(security);
-  }
-
-  std::string ip_words() const {
-    std::vector<std::string> words;
-    for (const auto& [ip, subnet] : addresses_) words.push_back(ip.text());
-    return join(words, " ");
   }
 
   std::optional<Uuid> dhcp_row_of(const Object& subnet) const {

@@ -123,10 +123,7 @@ void complete_address_pairs(Json& port) {
 void drop_floating_ips(Call& call, const std::string& port, const Json& fixed_ips) {
   drop_port_forwardings(call, port, fixed_ips);
   for (const Object* floating : call.draft.find(Type::floating_ip, "port_id", port)) {
-    const auto is_target = [&](const Json& fixed) {
-      return member(fixed, "ip_address") == floating->doc.at("fixed_ip_address");
-    };
-    if (std::ranges::any_of(fixed_ips, is_target)) continue;
+    if (std::ranges::count(ip_texts_in(fixed_ips), text(floating->doc, "fixed_ip_address")) > 0) continue;
     Json doc = floating->doc;
     doc["port_id"] = doc["fixed_ip_address"] = doc["router_id"] = nullptr;
     call.revise(Type::floating_ip, std::move(doc));

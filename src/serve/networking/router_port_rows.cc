@@ -51,8 +51,7 @@ class RouterPortRows {
       : call_(call), settings_(call.settings), port_(port), network_(network), router_(router), rows_(rows) {}
 
   void add() {
-    std::vector<std::string> ips;
-    for (const Json& fixed : port_.doc.at("fixed_ips")) ips.push_back(text(fixed, "ip_address"));
+    const std::vector<std::string> ips = ip_texts_in(port_.doc.at("fixed_ips"));
     TextMap options{{"router-port", router_port_name(port_.id())}};
     if (is_gateway() && settings_.provider.defaults.announce)
       options.merge(network::announcement_options(false));
