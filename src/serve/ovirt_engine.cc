@@ -16,18 +16,14 @@ namespace {
 
 Result<Json> ask_engine(const OvirtEngine& engine, const std::string& method, const std::string& path,
                         const Json& body) {
-  std::vector<std::string> command{"curl",         "--disable", "--silent",   "--show-error", "--globoff",
-                                   "--proto",      "=https",    "--max-time", "60",           "--write-out",
-                                   "%{http_code}", "--config",  "-"};
   std::string options = curl_option("url", engine.url + "/api/openstacknetworkproviders" + path) +
                         curl_option("request", method) +
                         curl_option("user", engine.user + ':' + engine.password.reveal());
-  for (const char* header : {"Version: 4", "Accept: application/json", "Content-Type: application/json"})
+  for (const char* header : {"Version: 4", "Content-Type: application/json"})
     options += curl_option("header", header);
   if (!engine.ca_cert.empty()) options += curl_option("cacert", engine.ca_cert);
   if (!body.is_null()) options += curl_option("data-raw", to_text(body));
-  KILN_TRY_ASSIGN(const transport::Ended ended,
-                  transport::run_process(command, options, std::chrono::seconds(70)));
+  KILN_TRY_ASSIGN(const transport::Ended ended, run_curl(options, 60));
   if (ended.exit_code != 0 || ended.output.size() < 3)
     return fail(ErrorCode::unreachable,
                 "cannot reach the engine: " + ended.errors.substr(0, ended.errors.find('\n')));

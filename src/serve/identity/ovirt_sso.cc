@@ -14,7 +14,6 @@
 #include "base/url.h"
 #include "serve/curl.h"
 #include "serve/identity/secrets.h"
-#include "transport/process.h"
 
 namespace kiln::serve {
 namespace {
@@ -52,26 +51,9 @@ std::string upper_hexadecimal(const std::string& bytes) {
 
 Outcome<Json> OvirtSso::fetch(const std::string& path, const std::string& options) const {
   constexpr int kCurlTimedOut = 28;
-  std::vector<std::string> command{"curl",
-                                   "--disable",
-                                   "--silent",
-                                   "--show-error",
-                                   "--globoff",
-                                   "--proto",
-                                   "=https",
-                                   "--max-filesize",
-                                   "4M",
-                                   "--max-time",
-                                   std::to_string(spec_.timeout_s),
-                                   "--header",
-                                   "Accept: application/json",
-                                   "--write-out",
-                                   "%{http_code}",
-                                   "--config",
-                                   "-"};
-  if (!spec_.ca_cert.empty()) command.insert(command.end(), {"--cacert", spec_.ca_cert});
-  const auto ended = transport::run_process(command, curl_option("url", spec_.url + path) + options,
-                                            std::chrono::seconds(spec_.timeout_s + 5));
+  std::string request = curl_option("url", spec_.url + path) + curl_option("max-filesize", "4M") + options;
+  if (!spec_.ca_cert.empty()) request += curl_option("cacert", spec_.ca_cert);
+  const auto ended = run_curl(request, spec_.timeout_s);
   if (!ended || ended->exit_code != 0 || ended->output.size() < 3)
     return refuse(ended && ended->exit_code == kCurlTimedOut ? 504 : 502, "SsoUnavailable",
                   "Cannot reach the oVirt engine: " +
