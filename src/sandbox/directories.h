@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "base/seams.h"
 
 namespace kiln::sandbox {
 
@@ -19,10 +20,8 @@ inline Result<> make_directory(const std::string& path) {
 /// Empty for a path that is not a directory.
 inline std::vector<std::filesystem::path> entries_of(const std::filesystem::path& directory) {
   std::vector<std::filesystem::path> paths;
-  std::error_code error;
-  for (std::filesystem::directory_iterator entry(directory, error), end; !error && entry != end;
-       entry.increment(error))
-    paths.push_back(entry->path());
+  for (const std::string& name : SystemFileIo().list(directory).value_or(std::vector<std::string>()))
+    paths.push_back(directory / name);
   return paths;
 }
 
