@@ -8,21 +8,13 @@
 #include <vector>
 
 #include "base/address.h"
-#include "base/text.h"
+#include "base/ip.h"
 
 namespace kiln::match {
 namespace {
 
 std::uint64_t low_word(const Bits& bits) {
   return (bits & Bits(UINT64_MAX)).to_ullong();
-}
-
-/// The low `count` octets of the masked value, in network order.
-std::string masked_octets(const Constant& constant, std::size_t count) {
-  const Bits bits = constant.mask ? constant.value & *constant.mask : constant.value;
-  std::string octets;
-  for (std::size_t i = count; i-- > 0;) octets += static_cast<char>(low_word(bits >> (8 * i)) & 0xff);
-  return octets;
 }
 
 void collect_leaves(const Expression& expression, bool negated, std::vector<Leaf>& found) {
@@ -56,7 +48,9 @@ std::uint64_t Constant::number_mask() const {
 }
 
 IpAddress Constant::address() const {
-  return *IpAddress::from_octets(masked_octets(*this, kind == Kind::ipv6 ? 16 : 4));
+  const Bits bits = mask ? value & *mask : value;
+  const Number address = Number{low_word(bits >> 64)} << 64 | low_word(bits);
+  return *IpAddress::from_octets(to_bytes(address, kind == Kind::ipv6 ? 16 : 4));
 }
 
 std::optional<int> Constant::prefix_length() const {
@@ -66,12 +60,6 @@ std::optional<int> Constant::prefix_length() const {
   while (length < size && (*mask)[size - 1 - length]) ++length;
   if (length != mask->count()) return std::nullopt;
   return static_cast<int>(length);
-}
-
-std::string Constant::mac() const {
-  std::vector<std::string> parts;
-  for (const char octet : masked_octets(*this, 6)) parts.push_back(hexadecimal(std::string_view(&octet, 1)));
-  return join(parts, ":");
 }
 
 std::string_view to_string(Operator op) {

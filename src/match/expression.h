@@ -59,8 +59,6 @@ struct Constant {
   /// The prefix length of an IPv4 or IPv6 constant (32 or 128 without a mask), or nothing if the mask has
   /// gaps.
   std::optional<int> prefix_length() const;
-  /// The masked value of a MAC constant, in lower case with colons.
-  std::string mac() const;
 };
 
 enum class Operator {

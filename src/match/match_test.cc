@@ -182,7 +182,7 @@ TEST(Match, DecodesEveryKindOfConstant) {
   EXPECT_EQ(v4[3].name, "a");
   EXPECT_EQ(found[1].constants[0].address().text, "fd00::1");
   EXPECT_EQ(found[1].constants[0].prefix_length(), 128);
-  EXPECT_EQ(found[2].constants[0].mac(), "0a:00:00:00:00:01");
+  EXPECT_EQ(found[2].constants[0].number(), 0x0a0000000001U);
   EXPECT_EQ(found[3].constants[0].name, "v\xc3\xa9");
   EXPECT_EQ(found[3].constants[1].kind, Constant::Kind::port_group);
 }
