@@ -24,6 +24,7 @@
 #include "engine/safety/safeguards.h"
 #include "engine/safety/signature.h"
 #include "health/networks.h"
+#include "model/revision.h"
 #include "model/silence.h"
 #include "pki/digest.h"
 #include "resources/nb/deployment.h"
@@ -74,7 +75,7 @@ std::vector<Span> assumed_endpoints(const Desired& desired) {
 /// Refuses a configuration that is not a clean commit if --require-clean is given, or in a pipeline if the
 /// configuration has a [git] table. In other pipelines it warns, and engine::check_committed() decides.
 Result<> check_clean(const Desired& desired, const Arguments& arguments, const World& world, Screen& screen) {
-  const bool dirty = desired.revision.ends_with("-dirty");
+  const bool dirty = is_dirty(desired.revision);
   if (!dirty && !desired.revision.empty()) return {};
   const bool pipeline = is_pipeline_apply(arguments, world);
   const bool required = arguments.require_clean || (pipeline && desired.git.places.self.known());
@@ -104,7 +105,7 @@ bool is_pipeline_apply(const Arguments& arguments, const World& world) {
 
 std::optional<engine::Refusal> check_saved_commit(const Desired& desired, const Arguments& arguments,
                                                   const World& world, Session& session, Screen& screen) {
-  if (!desired.revision.empty() && !desired.revision.ends_with("-dirty")) return std::nullopt;
+  if (is_committed(desired.revision)) return std::nullopt;
   if (!check_clean(desired, arguments, world, screen))
     return engine::Refusal{
         engine::Ending::invalid,
@@ -226,15 +227,14 @@ Result<> note_revision(Desired& desired, const Arguments& arguments, const Resul
   screen.talk("warning: " + revision.error().text() + '\n');
   // With a readable HEAD, an outdated checkout is still detected.
   const auto head = config::find_commit(arguments.file, "HEAD");
-  desired.revision = head ? head->id.substr(0, 12) + "-dirty" : "";
+  desired.revision = head ? head->id.substr(0, 12) + kDirtySuffix : "";
   return {};
 }
 
 /// Whoever only looks at the hosts needs none, nor who plans what is not committed yet.
 bool needs_signature(const Desired& desired, const Arguments& arguments) {
   if (arguments.command == "plan" || arguments.command == "validate")
-    return !arguments.out.empty() || !arguments.allowed_signers.empty() ||
-           !(desired.revision.empty() || desired.revision.ends_with("-dirty"));
+    return !arguments.out.empty() || !arguments.allowed_signers.empty() || is_committed(desired.revision);
   if (arguments.command == kWatchCommand) return !arguments.revision.empty();  // its checkout is trusted
   return changes_hosts(arguments);
 }

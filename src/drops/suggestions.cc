@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -85,12 +84,8 @@ Prefix covering_network(const std::vector<Ip>& ips) {
 }
 
 bool is_public(const Ip& ip) {
-  return std::ranges::none_of(std::array{"10.0.0.0/8", "100.64.0.0/10", "169.254.0.0/16", "172.16.0.0/12",
-                                         "192.168.0.0/16", "fc00::/7", "fe80::/10"},
-                              [&](const char* text) {
-                                const std::optional<Prefix> network = Prefix::parse(text);
-                                return network && network->contains(ip);
-                              });
+  constexpr Prefix kLinkLocal4{.address = {.v6 = false, .value = 0xa9fe0000}, .length = 16};  // 169.254.0.0
+  return !ip.is_private() && !ip.is_link_local() && !kLinkLocal4.contains(ip);
 }
 
 /// Three or more consecutive ports become a range.

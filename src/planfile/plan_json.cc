@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/json_text.h"
+#include "model/revision.h"
 
 namespace kiln::planfile {
 
@@ -127,7 +128,7 @@ json frame_json(const Plan& plan, const Answers& answers) {
       {"cluster", plan.cluster},
       {"plan_id", plan.id},
       {"revision", plan.revision},
-      {"dirty", plan.revision.ends_with("-dirty")},
+      {"dirty", is_dirty(plan.revision)},
       {"digests", plan.digests},
       {"hosts", {{"total", answers.total}, {"answered", answers.answered()}, {"silent", answers.silent}}},
       {"part", plan.part},

@@ -57,7 +57,7 @@ resources::Resources network(std::size_t ports) {
 
 Plan plan_of(const resources::Resources& resources) {
   FixedRandom random;
-  return compose(resources, {}, random).value();
+  return compose_graph(make_graph(resources), {}, random).value();
 }
 
 const ovsdb::Transaction& transaction_of(const Step& step) {
@@ -215,7 +215,7 @@ TEST(Batch, a_thousand_ports_move_in_two_transactions_of_which_each_is_whole) {
   const resources::Resources resources = renamed_switch(1000, facts);
   FixedRandom random;
   const auto start = std::chrono::steady_clock::now();
-  const Plan plan = compose(resources, facts, random).value();
+  const Plan plan = compose_graph(make_graph(resources), facts, random).value();
   const auto took = std::chrono::steady_clock::now() - start;
   std::vector<std::string> titles;
   for (const Step& step : plan.steps) titles.push_back(step.title);

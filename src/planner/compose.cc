@@ -8,11 +8,6 @@
 
 namespace kiln::planner {
 
-Result<Plan> compose(const resources::Resources& resources, const Facts& facts, Random& random,
-                     const Scope& scope, const WhyNot& why_not) {
-  return compose_graph(make_graph(resources), facts, random, scope, why_not);
-}
-
 Result<Plan> compose_graph(ResourceGraph graph, const Facts& facts, Random& random, const Scope& scope,
                            const WhyNot& why_not) {
   // The needs have no cycle: from here on every resource can be handled after what it needs.

@@ -8,7 +8,6 @@
 #include "model/plan.h"
 #include "model/run_input.h"
 #include "planner/graph.h"
-#include "resources/resource.h"
 
 namespace kiln::planner {
 
@@ -17,10 +16,8 @@ namespace kiln::planner {
 /// `why_not`, where there is one, says why a change cannot be made now; of one that is put off it may
 /// say a better reason.
 using WhyNot = std::function<std::optional<Hindrance>(const Change&)>;
-Result<Plan> compose(const resources::Resources& resources, const Facts& facts, Random& random,
-                     const Scope& scope = {}, const WhyNot& why_not = {});
-/// The same for the resources of a graph, which a large plan frees as it goes.
-Result<Plan> compose_graph(ResourceGraph graph, const Facts& facts, Random& random, const Scope& scope,
-                           const WhyNot& why_not);
+/// A large plan frees the resources of the graph as it goes.
+Result<Plan> compose_graph(ResourceGraph graph, const Facts& facts, Random& random, const Scope& scope = {},
+                           const WhyNot& why_not = {});
 
 }  // namespace kiln::planner

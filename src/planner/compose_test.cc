@@ -9,7 +9,7 @@ namespace {
 
 Plan plan_of(const resources::Resources& resources) {
   FixedRandom random;
-  return compose(resources, {}, random).value();
+  return compose_graph(make_graph(resources), {}, random).value();
 }
 
 TEST(Compose, nothing_differs_is_an_empty_plan) {

@@ -25,7 +25,7 @@ std::string shape(const std::vector<Step>& steps) {
 
 std::string plan_of(const resources::Resources& resources) {
   FixedRandom random;
-  const auto plan = compose(resources, {}, random);
+  const auto plan = compose_graph(make_graph(resources), {}, random);
   return plan ? shape(plan->steps) : plan.error().text();
 }
 

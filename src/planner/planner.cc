@@ -95,6 +95,7 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
     plan.hindrances.emplace_back(reason, why);
     plan.warnings.push_back(why);
   };
+  const auto warn = [&](auto texts) { std::ranges::move(texts, std::back_inserter(plan.warnings)); };
   plan.warnings = former_nodes(desired);
   if (desired.connects_directly() && health::never_had_northd(facts))
     plan.warnings.emplace_back(
@@ -104,17 +105,12 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
     plan.warnings.push_back(std::move(why));
   if (std::string why = resources::warning_of_reinstalled_hosts(context); !why.empty())
     plan.warnings.push_back(std::move(why));
-  for (std::string& fewer : resources::shrunk_includes(desired, facts))
-    plan.warnings.push_back(std::move(fewer));
-  for (std::string& warning : resources::warnings_of_workloads(desired, facts))
-    plan.warnings.push_back(std::move(warning));
-  for (std::string& warning : resources::warnings_of_upgrade(context))
-    plan.warnings.push_back(std::move(warning));
-  for (std::string& warning : resources::warnings_of_certificates(context))
-    plan.warnings.push_back(std::move(warning));
-  for (const std::string& warning : resources::warnings_of_bgp(context)) plan.warnings.push_back(warning);
-  for (const std::string& warning : resources::warnings_of_provider(desired, facts))
-    plan.warnings.push_back(warning);
+  warn(resources::shrunk_includes(desired, facts));
+  warn(resources::warnings_of_workloads(desired, facts));
+  warn(resources::warnings_of_upgrade(context));
+  warn(resources::warnings_of_certificates(context));
+  warn(resources::warnings_of_bgp(context));
+  warn(resources::warnings_of_provider(desired, facts));
   if (desired.central.rbac_where_possible && !uses_rbac(context))
     plan.warnings.push_back("`rbac` is off: " +
                             resources::why_no_rbac(desired, context.placement.centrals, facts));
@@ -132,9 +128,8 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
             " is skipped: until an apply reaches it, its daemons cannot connect to the databases, and they "
             "still trust anyone who has the old CA key");
   }
-  for (std::string& problem : problems) plan.warnings.push_back(std::move(problem));
-  for (std::string& unread : resources::unread_marks(desired, context.placement, facts))
-    plan.warnings.push_back(std::move(unread));
+  warn(std::move(problems));
+  warn(resources::unread_marks(desired, context.placement, facts));
   if (const Deletions lost = deletions(plan, desired); lost.over())
     plan.warnings.push_back(to_text(lost) +
                             ": to allow this, apply with --allow-delete=" + std::to_string(lost.lost.size()));

@@ -372,30 +372,26 @@ class RecoveryPlanning {
   /// that none of them can see an old row after that.
   std::vector<std::string> add_resets(const std::vector<std::string>& after) {
     std::vector<std::string> ids;
+    const auto add_reset = [&](const std::string& name, const HostName& host, std::string title,
+                               Action action) {
+      Step reset = step("reset-" + name + '-' + host, host, std::move(title),
+                        "it would otherwise reject the new cluster, whose log index is lower");
+      reset.actions.push_back(std::move(action));
+      reset.risk = Risk::control_plane;
+      ids.push_back(reset.id);
+      add(std::move(reset), after, "all servers of the lost cluster must be stopped first");
+    };
     const std::string command = std::string(short_name(database_)) + "-cluster-state-reset";
     for (const NodeSpec* node : desired_.nodes_in_file_order())
-      for (const DaemonKind* daemon : clients_to_reset(database_, ClusterReset::command)) {
-        const AppctlLook client = status_look_of(*daemon);
-        if (!facts_.seen(node->name, client)) continue;
-        Step reset = step("reset-" + client.target.substr(4) + '-' + node->name, node->name,
-                          "reset the cluster state of " + client.target,
-                          "it would otherwise reject the new cluster, whose log index is lower");
-        reset.actions.push_back(Appctl{client.target, {command}});
-        reset.risk = Risk::control_plane;
-        ids.push_back(reset.id);
-        add(std::move(reset), after, "all servers of the lost cluster must be stopped first");
-      }
+      for (const DaemonKind* daemon : clients_to_reset(database_, ClusterReset::command))
+        if (const AppctlLook client = status_look_of(*daemon); facts_.seen(node->name, client))
+          add_reset(client.target.substr(4), node->name, "reset the cluster state of " + client.target,
+                    Appctl{client.target, {command}});
     for (const NodeSpec* node : desired_.nodes_in_file_order())
-      for (const DaemonKind* client : clients_to_reset(database_, ClusterReset::restart)) {
-        if (!resources::is_active(facts_, node->name, client->unit)) continue;
-        Step restart =
-            step("reset-" + client->name + '-' + node->name, node->name, "restart the " + client->name,
-                 "it would otherwise reject the new cluster, whose log index is lower");
-        restart.actions.push_back(UnitAction{client->unit, UnitVerb::restart});
-        restart.risk = Risk::control_plane;
-        ids.push_back(restart.id);
-        add(std::move(restart), after, "all servers of the lost cluster must be stopped first");
-      }
+      for (const DaemonKind* client : clients_to_reset(database_, ClusterReset::restart))
+        if (resources::is_active(facts_, node->name, client->unit))
+          add_reset(client->name, node->name, "restart the " + client->name,
+                    UnitAction{client->unit, UnitVerb::restart});
     return ids;
   }
 

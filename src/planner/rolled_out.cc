@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "model/revision.h"
 #include "model/run_record.h"
 #include "resources/context.h"
 #include "resources/ids.h"
@@ -66,9 +67,7 @@ bool restores_applied_values(const Change& change, const Plan& plan, const resou
   const std::vector<RunRecord> runs = read_run_records(deployment_key(context, kRunsKey));
   const auto complete = std::ranges::find_if(runs, &RunRecord::applied_everything);
   if (complete == runs.end()) return false;
-  if (!desired.revision.empty() && !desired.revision.ends_with("-dirty") &&
-      complete->commit == desired.revision)
-    return true;
+  if (is_committed(desired.revision) && complete->commit == desired.revision) return true;
   return record.empty() && complete == runs.begin() && restores_probe_interval(change, plan, desired);
 }
 

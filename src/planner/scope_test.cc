@@ -24,7 +24,7 @@ resources::Resources deployment(bool b_is_there = false) {
 
 Plan plan_of(const resources::Resources& resources, const Scope& scope) {
   FixedRandom random;
-  return compose(resources, {}, random, scope).value();
+  return compose_graph(make_graph(resources), {}, random, scope).value();
 }
 
 /// "create k/a, defer k/c"

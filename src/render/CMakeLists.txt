@@ -13,8 +13,8 @@ kiln_layer(render RANK 12
     plan/risks.cc plan/words.cc
     ports/port_inventories.cc ports/port_list.cc ports/port_list_json.cc
     status/status_document.cc status/status_html.cc status/summary.cc status/tables.cc
-    test/reachability.cc test/test_ci.cc test/test_html.cc test/test_json.cc test/test_text.cc
-  DEPENDS base ovsdb pki model catalog network health planner engine planfile survey drops doctor checks
+    test/reachability.cc test/test_ci.cc test/test_json.cc test/test_text.cc
+  DEPENDS base ovsdb pki model catalog network config health planner engine planfile survey drops doctor checks
   LINK nlohmann_json::nlohmann_json
   TESTS backup_test.cc diag_formats_test.cc diag_golden_test.cc diag_mutation_test.cc diag_robustness_test.cc
     diag_test.cc doctor_metrics_test.cc doctor_test.cc drops/drops_test.cc explain_resource_test.cc fleet_test.cc

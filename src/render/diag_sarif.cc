@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "base/json_text.h"
+#include "base/text.h"
+#include "base/url.h"
 #include "model/slugs.h"
 #include "render/diag_formats.h"
 #include "render/line.h"
@@ -18,17 +20,9 @@ using nlohmann::json;
 
 /// 3.10: a URI reference (RFC 3986); what is no unreserved character or `/` is percent-encoded.
 std::string uri_of(const std::string& path) {
-  constexpr std::string_view kPlain = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~/";
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
-  std::string uri = path.starts_with('/') ? "file://" : "";
-  for (const char c : path) {
-    const auto octet = static_cast<unsigned char>(c);
-    if (kPlain.find(c) != std::string_view::npos)
-      uri += c;
-    else
-      uri = uri + '%' + kDigits[octet >> 4] + kDigits[octet & 0xf];
-  }
-  return uri;
+  std::vector<std::string> segments = split(path, '/');
+  for (std::string& segment : segments) segment = percent_encoded(segment);
+  return (path.starts_with('/') ? "file://" : "") + join(segments, "/");
 }
 
 /// 3.30: columns count from 1 in the unit of the run's columnKind; the end is exclusive, as ours.

@@ -11,12 +11,10 @@
 #include "model/finding.h"
 #include "render/line.h"
 #include "render/plan/words.h"
-#include "render/plan_graph.h"
 
 namespace kiln::render {
 namespace {
 
-/// One line in the layout of step_explained().
 std::string labelled_line(std::string_view label, const std::string& text) {
   return fmt::format("  {:<8} {}\n", label, one_line(text));
 }
@@ -30,15 +28,31 @@ std::string shown_value(const ResourceId& id, const std::string& path,
   return attribute_value_text(id.kind, path, *value);
 }
 
-std::string change_lines(const Change& change) {
-  std::string text = labelled_line("on", host_text(change.host));
-  if (!change.why.empty()) text += labelled_line("because", change.why);
+std::string attribute_lines(std::string_view label, const Change& change) {
+  std::string text;
   for (const AttributeChange& attribute : change.attributes)
     text += labelled_line(
-        "changes",
+        label,
         fmt::format("{}: {} -> {}{}", attribute_name_text(change.id.kind, attribute.path),
                     shown_value(change.id, attribute.path, attribute.from),
                     shown_value(change.id, attribute.path, attribute.to), place_suffix(attribute.span)));
+  return text;
+}
+
+std::string with_reason(const std::string& step, const StepNeed& need) {
+  const std::string reason = reason_text(need);
+  return reason.empty() ? step : step + ": " + reason;
+}
+
+std::string causes_of(const Plan& plan, const Step& step) {
+  std::string text;
+  for (const ResourceId& id : step.resources) {
+    const auto change = std::ranges::find(plan.changes, id, &Change::id);
+    if (change == plan.changes.end()) continue;
+    text += labelled_line(
+        "for", fmt::format("{} {}{}", verb_text(change->verb), id.text(), place_suffix(change->span)));
+    text += attribute_lines("because", *change);
+  }
   return text;
 }
 
@@ -62,7 +76,37 @@ std::string resource_explained(const Plan& plan, const ResourceId& id) {
   }
   const std::string verb = change->verb == Verb::defer ? "deferred" : std::string(verb_text(change->verb));
   return one_line(fmt::format("{}: {}{}", id.text(), verb, place_suffix(change->span))) + '\n' +
-         change_lines(*change) + problems;
+         labelled_line("on", host_text(change->host)) +
+         (change->why.empty() ? "" : labelled_line("because", change->why)) +
+         attribute_lines("changes", *change) + problems;
+}
+
+std::string step_explained(const Plan& plan, const std::string& id) {
+  const auto found = std::ranges::find(plan.steps, id, &Step::id);
+  if (found == plan.steps.end()) return {};
+  const Step& step = *found;
+  std::string text = one_line(fmt::format("{}: {}", step.id, step.title)) + '\n';
+  text += labelled_line("on", host_text(step.host));
+  text += labelled_line("risk",
+                        fmt::format("{}{}", to_string(step.risk), step.irreversible ? ", irreversible" : ""));
+  text += causes_of(plan, step);
+  for (const StepNeed& need : step.needs) text += labelled_line("after", with_reason(need.step, need));
+  if (step.pool_limits.depth > 1)
+    text += labelled_line(
+        "pool", fmt::format("{}: at most {} steps run at a time", step.pool, step.pool_limits.depth));
+  else if (!step.pool.empty())
+    text += labelled_line("pool", step.pool + ": one step runs at a time");
+  for (const Gate& guard : step.guards) text += labelled_line("only if", describe(guard.condition));
+  for (const Action& action : step.actions) text += labelled_line("action", describe(action));
+  for (const Gate& gate : step.gates)
+    text += labelled_line(
+        "until", fmt::format("{}{}, within {} s", describe(gate.condition),
+                             gate.host == step.host || gate.host == kCluster ? "" : " on " + gate.host,
+                             gate.deadline.count() / 1000));
+  for (const Step& other : plan.steps)
+    for (const StepNeed& need : other.needs)
+      if (need.step == step.id) text += labelled_line("before", with_reason(other.id, need));
+  return text;
 }
 
 std::string steps_explained(const Plan& plan, const ResourceId& id, bool verbose) {

@@ -5,12 +5,16 @@
 
 #include "model/plan.h"
 
-/// The output of `kiln explain RESOURCE`.
+/// The output of `kiln explain RESOURCE` and `kiln explain STEP`.
 
 namespace kiln::render {
 
 /// The resource's change and problems. Empty if the plan has neither, and no step for the resource.
 std::string resource_explained(const Plan& plan, const ResourceId& id);
+
+/// Everything about one step: why, after what and before what, what it does and what it waits for. Empty if
+/// the plan has no such step.
+std::string step_explained(const Plan& plan, const std::string& id);
 
 /// The resource's steps in plan order: one line each, or in full if `verbose`.
 std::string steps_explained(const Plan& plan, const ResourceId& id, bool verbose);

@@ -26,17 +26,15 @@ std::string when(const std::string& at, bool seconds) {
 }
 
 /// What the `end` line says: a run without one has dashes.
+/// How long the run took, what became of its steps, and its result.
 std::vector<Table::Cell> cells_of_end(const PastRun& run) {
-  if (!run.end) return {"-", "-", "-", "-"};
+  const Table::Cell result(std::string(to_string(run.result())), tone_of(run.result()));
+  if (!run.end) return {"-", "-", "-", "-", result};
   const auto bad_if_any = [](std::size_t number, Tone tone) {
     return Table::Cell(std::to_string(number), number == 0 ? Tone::plain : tone);
   };
   return {duration_text(run.end->took), fmt::format("{}/{}", run.end->done, run.steps_in_plan),
-          bad_if_any(run.end->failed, Tone::bad), bad_if_any(run.end->skipped, Tone::warn)};
-}
-
-Table::Cell result_cell(const PastRun& run) {
-  return {std::string(to_string(run.result())), tone_of(run.result())};
+          bad_if_any(run.end->failed, Tone::bad), bad_if_any(run.end->skipped, Tone::warn), result};
 }
 
 std::string wide_table(const std::vector<PastRun>& runs, const Style& style) {
@@ -46,7 +44,6 @@ std::string wide_table(const std::vector<PastRun>& runs, const Style& style) {
     std::vector<Table::Cell> cells{run.run,         when(run.at, true), run.command,
                                    or_dash(run.by), or_dash(run.plan),  or_dash(run.revision)};
     std::ranges::copy(cells_of_end(run), std::back_inserter(cells));
-    cells.push_back(result_cell(run));
     table.row(std::move(cells));
   }
   return table.text(style, 0);
@@ -66,7 +63,6 @@ std::string narrow_table(const std::vector<PastRun>& runs, const Style& style) {
   for (const PastRun& run : runs) {
     std::vector<Table::Cell> cells{run.run.substr(0, 8), when(run.at, false)};
     std::ranges::copy(cells_of_end(run), std::back_inserter(cells));
-    cells.push_back(result_cell(run));
     table.row(std::move(cells));
   }
   const std::vector<std::string> lines = split(table.text(style, 0), '\n');

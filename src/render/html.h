@@ -3,7 +3,6 @@
 #include <string>
 #include <vector>
 
-#include "checks/test_run.h"
 #include "model/plan.h"
 #include "model/spec.h"
 #include "render/graphviz.h"
@@ -23,7 +22,5 @@ std::string plan_html(const Plan& plan, const Answers& answers, const Desired& d
 std::string status_html(const survey::Status& status, const Desired& desired, const std::string& made_at,
                         const std::string& reachability = "",
                         const std::vector<survey::ListedPort>& ports = {}, const Graphviz& graphviz = {});
-
-std::string test_html(const checks::TestRun& run, const std::string& made_at);
 
 }  // namespace kiln::render

@@ -85,7 +85,7 @@ class Painter {
 
   void mark(const ResourceId& id, Verb verb) {
     if (verb == Verb::defer) return;
-    if (const RowKind* kind = row_kind_of(id)) {
+    if (const RowKind* kind = catalog::find_row_kind(id.kind)) {
       for (const Picture::Key& key : boxes_of(*kind, id)) mark_box(key, tier_of(*kind) ? verb : Verb::update);
       return;
     }
@@ -126,13 +126,6 @@ class Painter {
     return picture_.boxes
         .try_emplace({tier, name}, make_box(tier, kCalled[static_cast<int>(tier)] + name, name))
         .first->second;
-  }
-
-  /// Null if the resource is not a northbound row.
-  static const RowKind* row_kind_of(const ResourceId& id) {
-    for (const RowKind* kind : catalog::row_kinds())
-      if (id.kind == kind->name) return kind;
-    return nullptr;
   }
 
   /// Nothing if rows of this kind have no box.
@@ -176,7 +169,7 @@ class Painter {
 
   void add_problem(const Finding& trouble) {
     if (desired_.nodes.contains(trouble.host)) unwell(trouble.host, "has problems");
-    if (const RowKind* kind = row_kind_of(trouble.resource))
+    if (const RowKind* kind = catalog::find_row_kind(trouble.resource.kind))
       for (const Picture::Key& key : boxes_of(*kind, trouble.resource))
         if (const auto found = picture_.boxes.find(drawn_as(key)); found != picture_.boxes.end())
           unwell(found->second, "has problems");

@@ -12,8 +12,4 @@ enum class GraphFormat { dot, mermaid };
 /// are left out.
 std::string plan_graph(const Plan& plan, GraphFormat format);
 
-/// Everything about one step: why, after what and before what, what it does and what it waits for. Empty if
-/// the plan has no such step.
-std::string step_explained(const Plan& plan, const std::string& id);
-
 }  // namespace kiln::render

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "render/explain_resource.h"
 #include "render/golden_for_test.h"
 #include "render/samples_for_test.h"
 

@@ -224,35 +224,20 @@ std::string group_text(const Run& run, std::size_t shown, std::size_t host, cons
   return text;
 }
 
-/// What is put off for one reason, whichever hosts it is of, and the reason once.
-struct PutOff {
-  std::string why;
-  std::vector<const Change*> changes;
-
-  bool is_one(bool full) const { return !full && changes.size() > kSeveral; }
-};
-
-/// In the order of their first changes.
-std::vector<PutOff> put_off(const std::vector<const Change*>& changes) {
-  std::vector<PutOff> groups;
+/// What is put off for one reason, whichever hosts it is of, in the order of the first changes.
+std::vector<ChangeList> put_off(const ChangeList& changes) {
+  ChangeList ordered;
   for (const Run& run : runs_of(changes))
-    for (const Change* change : run.changes) {
-      const auto same = std::ranges::find(groups, change->why, &PutOff::why);
-      if (same == groups.end())
-        groups.push_back({change->why, {change}});
-      else
-        same->changes.push_back(change);
-    }
-  return groups;
+    ordered.insert(ordered.end(), run.changes.begin(), run.changes.end());
+  return split_changes(ordered, [](const Change& change) { return change.why; });
 }
 
-std::string in_short(const PutOff& group, const Style& style) {
+std::string in_short(const ChangeList& group, const Style& style) {
   std::vector<HostName> hosts;
-  for (const Change* change : group.changes)
+  for (const Change* change : group)
     if (std::ranges::find(hosts, change->host) == hosts.end()) hosts.push_back(change->host);
   std::ranges::transform(hosts, hosts.begin(), host_text);
-  return hanging("  ! ",
-                 fmt::format("{}: {} resources (-v lists them)", hosts_in_short(hosts), group.changes.size()),
+  return hanging("  ! ", fmt::format("{}: {} resources (-v lists them)", hosts_in_short(hosts), group.size()),
                  style, Tone::warn);
 }
 
@@ -317,7 +302,10 @@ std::string listed_changes_text(const ChangeList& changes, const Answers& answer
     else if (verbose || std::ranges::find(answers.silent, change->host) == answers.silent.end())
       deferred.push_back(change);
   const std::vector<Run> runs = runs_by_shorthand(made, verbose || full);
-  const std::vector<PutOff> groups = put_off(deferred);
+  const std::vector<ChangeList> groups = put_off(deferred);
+  const auto is_one_line = [&](const ChangeList& group) {
+    return !verbose && !full && group.size() > kSeveral;
+  };
   std::size_t host = 0;
   for (const Run& run : runs) host = std::max(host, width_of(host_text(run.host)));
   for (const Change* change : deferred) host = std::max(host, width_of(host_text(change->host)));
@@ -326,9 +314,9 @@ std::string listed_changes_text(const ChangeList& changes, const Answers& answer
   for (const Run& run : runs)
     if (!run.has_heading(verbose))
       for (const Change* change : run.changes) columns.widen(one_line(change->id.text()), change->span);
-  for (const PutOff& group : groups)
-    if (!group.is_one(verbose || full))
-      for (const Change* change : group.changes) columns.widen(one_line(change->id.text()), change->span);
+  for (const ChangeList& group : groups)
+    if (!is_one_line(group))
+      for (const Change* change : group) columns.widen(one_line(change->id.text()), change->span);
   columns = fit(columns, style);
   std::string text;
   for (const Run& run : runs) {
@@ -345,13 +333,13 @@ std::string listed_changes_text(const ChangeList& changes, const Answers& answer
       text += hanging(std::string(4 + host + 2 + 2, ' '),
                       fmt::format("and {} more (--full or -v lists them)", total - shown), style);
   }
-  for (const PutOff& group : groups) {
-    if (group.is_one(verbose || full))
+  for (const ChangeList& group : groups) {
+    if (is_one_line(group))
       text += in_short(group, style);
     else
-      for (const Change* change : group.changes)
+      for (const Change* change : group)
         text += sign(change->host, change->verb, host, style) + change_text(*change, columns, style, verbose);
-    text += hanging("      deferred: ", one_line(group.why), style);
+    text += hanging("      deferred: ", one_line(group.front()->why), style);
   }
   if (const std::size_t unknown = changes.size() - made.size() - deferred.size(); unknown > 0)
     text += hanging("  ! ",

@@ -30,6 +30,7 @@
 #include "network/rules.h"
 #include "ovsdb/deadline.h"
 #include "ovsdb/operation.h"
+#include "resources/ovs/rows.h"
 #include "transport/process.h"
 
 namespace kiln::checks {
@@ -38,7 +39,6 @@ namespace {
 constexpr Duration kDaemonTimeout = std::chrono::minutes(15);
 constexpr const char* kLoopInterface = "kiln test loop";
 constexpr int kLargestMtu = 9216;
-constexpr const char* kIntegrationBridge = "br-int";
 
 /// Each plugged port takes one descriptor in kiln and one in ovs-vswitchd, which inherits the limit.
 void allow_many_sockets() {
@@ -250,8 +250,8 @@ Wire::Device Testbed::add_interface(const std::string& bridge, const std::string
 
 /// Adds the control port, and a bridge with one outside host for each physical network.
 void Testbed::add_chassis_ports(ovsdb::Transaction& changes, Devices& devices) {
-  devices[kControlInterface] = add_interface(kIntegrationBridge, kControlInterface, changes);
-  loop_name_ = (devices[kLoopInterface] = add_interface(kIntegrationBridge, "", changes)).name;
+  devices[kControlInterface] = add_interface(resources::kIntegrationBridge, kControlInterface, changes);
+  loop_name_ = (devices[kLoopInterface] = add_interface(resources::kIntegrationBridge, "", changes)).name;
   std::set<std::string> physnets;
   for (const auto& [uuid, each] : network().switches())
     for (const Localnet& localnet : each.localnets)
@@ -281,7 +281,7 @@ Result<> Testbed::plug(const std::set<std::string>& labels) {
     if (!port.parents.empty() || wire_->has(port.label) || devices.contains(port.label) ||
         !why_unbound(port).empty())
       return;
-    devices[port.label] = add_interface(kIntegrationBridge, port.name, changes);
+    devices[port.label] = add_interface(resources::kIntegrationBridge, port.name, changes);
     covered.insert(port.on);
     for (const RouterLink& link : network().switches().at(port.on).routers)
       if (option_in(network().table("Logical_Router").at(link.router), "chassis").empty())
@@ -331,7 +331,7 @@ Result<> Testbed::connect_wire(Devices devices) {
 Result<std::string> Testbed::ofctl(const std::string& command, const std::string& argument,
                                    const std::string& input) const {
   std::vector<std::string> words{options_.ovn.programs.at("ovs-ofctl"), "--protocols=OpenFlow15", command,
-                                 "unix:" + management_socket(kIntegrationBridge)};
+                                 "unix:" + management_socket(resources::kIntegrationBridge)};
   if (!argument.empty()) words.push_back(argument);
   KILN_TRY_ASSIGN(transport::Ended ended, transport::run_process(words, input, kDaemonTimeout));
   if (ended.exit_code != 0) return fail(ErrorCode::failed, std::string(trim(ended.errors)));

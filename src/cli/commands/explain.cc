@@ -10,7 +10,6 @@
 #include "model/slugs.h"
 #include "render/explain_resource.h"
 #include "render/line.h"
-#include "render/plan_graph.h"
 #include "render/slug_text.h"
 #include "resources/nb/deployment.h"
 

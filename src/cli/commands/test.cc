@@ -17,7 +17,6 @@
 #include "cli/testbeds.h"
 #include "config/git/git_files.h"
 #include "config/load.h"
-#include "render/html.h"
 #include "render/test/test_json.h"
 #include "render/test/test_text.h"
 

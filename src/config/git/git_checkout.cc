@@ -14,6 +14,7 @@
 #include "config/decoding/format.h"
 #include "config/git/git_handles.h"
 #include "config/git/git_tree.h"
+#include "model/revision.h"
 
 namespace kiln::config {
 namespace {
@@ -139,7 +140,7 @@ Result<std::string> Checkout::revision() const {
     clean = clean && entry && has_committed_content(*entry, path, text);
   }
   KILN_TRY_ASSIGN(const bool all, has_all_matches(tree, matches_));
-  return id_of(head) + (clean && all ? "" : "-dirty");
+  return id_of(head) + (clean && all ? "" : kDirtySuffix);
 }
 
 }  // namespace kiln::config

@@ -5,16 +5,15 @@
 
 #include "base/seams.h"
 #include "config/git/git_handles.h"
+#include "model/revision.h"
 
 namespace kiln::config {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::string_view kDirty = "-dirty";
-
 std::string without_dirty(const std::string& revision) {
-  return revision.ends_with(kDirty) ? revision.substr(0, revision.size() - kDirty.size()) : revision;
+  return is_dirty(revision) ? revision.substr(0, revision.rfind(kDirtySuffix)) : revision;
 }
 
 /// Is the file in the tree as it is on the disk?
@@ -122,7 +121,7 @@ std::string who_wrote(const std::string& file, int line, const std::string& revi
   const GitCommit newest = repository ? commit_called(repository.get(), without_dirty(revision)) : nullptr;
   const auto inside = newest ? name_in_tree(repository.get(), file) : std::nullopt;
   if (!inside || git_repository_is_shallow(repository.get()) != 0) return kNoHistory;
-  if (revision.ends_with(kDirty) && !is_in(tree_of(newest), repository.get(), file))
+  if (is_dirty(revision) && !is_in(tree_of(newest), repository.get(), file))
     return "no commit is shown, because this configuration file has uncommitted changes";
   git_blame_options options{};
   git_blame_options_init(&options, GIT_BLAME_OPTIONS_VERSION);

@@ -121,6 +121,7 @@ class PartFolder {
 /// Takes the copy, and looks whether what came is what was sent.
 Result<BackedUp> finished(BackedUp copy, const std::string& folder,
                           const std::function<Result<transport::DatabaseCopy>(const std::string&)>& take) {
+  copy.file = std::string(schema_name(copy.database)) + ".db";
   const std::string path = folder + '/' + copy.file;
   const auto done = take(path);
   if (!done) {
@@ -142,7 +143,6 @@ Result<BackedUp> copy_from(const HostName& member, Database database, const std:
   BackedUp copy;
   copy.database = database;
   copy.member = member;
-  copy.file = std::string(schema_name(database)) + ".db";
   const Facts facts =
       seams.transport.look(member, {RaftLook{database}, DatabaseLook{database}}, limits.look_timeout);
   if (const auto* raft = facts.seen<RaftSeen>(member, RaftLook{database})) copy.term = raft->term;
@@ -161,7 +161,6 @@ Result<BackedUp> copy_from_file(const HostName& node, Database database, const s
   BackedUp copy;
   copy.database = database;
   copy.member = node;
-  copy.file = std::string(schema_name(database)) + ".db";
   const Facts facts = seams.transport.look(node, {DatabaseFileLook{database}, DatabaseLogLook{database}},
                                            limits.look_timeout);
   const DatabaseFileLook look{database};

@@ -13,6 +13,7 @@
 #include "engine/safety/safeguards.h"
 #include "engine/safety/turn.h"
 #include "model/lease.h"
+#include "model/revision.h"
 #include "model/run_record.h"
 #include "resources/nb/deployment.h"
 #include "resources/nb/roster.h"
@@ -119,8 +120,7 @@ void ChangeGuard::advise(Report& report, const RunInput& desired) const {
   if (report.rollback || std::ranges::count(report.checks, StepStatus::failed, &StepReport::status) == 0)
     return;
   if (changed_networks_ && !is_new_deployment_) {
-    const bool has_commit = !earlier_commit_.empty() && !earlier_commit_.ends_with("-dirty") &&
-                            earlier_commit_ != desired.revision;
+    const bool has_commit = is_committed(earlier_commit_) && earlier_commit_ != desired.revision;
     const std::string options = std::string(desired.mode() == Mode::sandbox ? " --sandbox" : "") +
                                 (desired.files.empty() ? "" : ' ' + quote(desired.files.front()));
     report.advice.push_back(

@@ -1,7 +1,6 @@
 #include "engine/history/journal.h"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -12,6 +11,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/text.h"
 #include "base/write_all.h"
 #include "pki/digest.h"
 
@@ -159,13 +159,6 @@ bool torn(int descriptor) {
   return size > 0 && ::pread(descriptor, &last, 1, size - 1) == 1 && last != '\n';
 }
 
-/// Twelve hexadecimal digits.
-std::string make_run_id(Random& random) {
-  std::string id;
-  for (const char byte : random.bytes(6)) id += fmt::format("{:02x}", static_cast<unsigned char>(byte));
-  return id;
-}
-
 }  // namespace
 
 Result<std::unique_ptr<Journal>> Journal::open(const std::string& path, const Clock& clock, Random& random,
@@ -175,7 +168,7 @@ Result<std::unique_ptr<Journal>> Journal::open(const std::string& path, const Cl
   const int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
   if (descriptor < 0) return refused("open", path);
   auto journal =
-      std::make_unique<FileJournal>(descriptor, path, clock, make_run_id(random), audit, by, nodes);
+      std::make_unique<FileJournal>(descriptor, path, clock, hexadecimal(random.bytes(6)), audit, by, nodes);
   if (torn(descriptor) && !write_all(descriptor, "\n")) return refused("write", path);
   return journal;
 }

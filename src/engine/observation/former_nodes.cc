@@ -1,9 +1,9 @@
 #include "engine/observation/former_nodes.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "config/decoding/format.h"
 #include "config/leaving.h"
@@ -31,8 +31,8 @@ bool set(SshSpec& ssh, const std::string& key, const std::string& value) {
     return value.empty() || value == "sudo";
   }
   if (key != "port") return true;  // of a later kiln
-  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), ssh.port);
-  return error == std::errc{} && end == value.data() + value.size() && ssh.port > 0 && ssh.port < 65536;
+  ssh.port = number_in<int>(value).value_or(0);
+  return ssh.port > 0 && ssh.port < 65536;
 }
 
 /// Where it was in a file that has its nodes by name: lists of endpoints stay the same while it cannot leave.

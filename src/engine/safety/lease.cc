@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/assert.h"
 #include "base/text.h"
 #include "engine/execution/runner.h"
 #include "engine/observation/cluster.h"
+#include "engine/observation/look.h"
 #include "resources/nb/roster.h"
 #include "transport/connection_pool.h"
 #include "transport/lease_rows.h"
@@ -38,24 +38,6 @@ void sort_by_address(std::vector<HostName>& hosts, const Desired& desired) {
   std::ranges::sort(hosts, {},
                     [&](const HostName& host) { return std::pair(desired.nodes.at(host).address, host); });
 }
-
-/// Tasks end when they are waited for.
-class InlineRunner : public Runner {
- public:
-  void start(std::size_t id, std::function<void()> task) override {
-    task();
-    ended_.push_back(id);
-  }
-  std::size_t wait_for_one() override {
-    KILN_ASSERT(!ended_.empty());
-    const std::size_t id = ended_.back();
-    ended_.pop_back();
-    return id;
-  }
-
- private:
-  std::vector<std::size_t> ended_;
-};
 
 std::string newer_text(const std::string& where, const Lease& lease, const std::string& kiln) {
   return where + " was last changed by kiln " + lease.kiln + ", which writes format " +
@@ -124,15 +106,13 @@ void HeldLease::for_all(const std::vector<Place*>& places, const std::function<v
     ThreadRunner runner;
     return for_each(runner, places.size(), means_.parallel_hosts, one);
   }
-  InlineRunner runner;
-  for_each(runner, places.size(), 1, one);
+  for (Place* const place : places) work(*place);
 }
 
 // What is there ------------------------------------------------------------------------------------------
 
 void HeldLease::look() {
-  std::map<HostName, std::vector<Look>> looks;
-  for (const Probe& probe : lease_probes(desired_)) looks[probe.host].push_back(probe.look);
+  const std::map<HostName, std::vector<Look>> looks = by_host(lease_probes(desired_));
   std::vector<Place> hosts;
   for (const auto& [name, wanted] : looks) hosts.push_back({.host = name});
   std::vector<Place*> all;

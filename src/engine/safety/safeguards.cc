@@ -6,6 +6,7 @@
 
 #include "base/visible_text.h"
 #include "engine/credentials/authority_store.h"
+#include "model/revision.h"
 #include "planner/budget.h"
 #include "resources/nb/deployment.h"
 
@@ -48,7 +49,7 @@ std::optional<Refusal> check_history(const Plan& plan) {
 
 std::optional<Refusal> check_committed(const Desired& desired, const Facts& facts) {
   const std::string live = resources::last_applied_commit(desired, facts);
-  if (!desired.revision.ends_with("-dirty") || live.empty() || live.ends_with("-dirty")) return std::nullopt;
+  if (!is_dirty(desired.revision) || !is_committed(live)) return std::nullopt;
   return Refusal{
       Ending::invalid,
       fmt::format("the configuration has uncommitted changes ({}), and the last apply was from the "

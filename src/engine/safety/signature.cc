@@ -4,6 +4,7 @@
 #include "config/git/git_revision.h"
 #include "config/load.h"
 #include "engine/tools.h"
+#include "model/revision.h"
 
 namespace kiln::engine {
 namespace {
@@ -56,7 +57,7 @@ Result<GitSpec> signers_of_checkout(const std::string& file, const FileIo& files
 
 Result<> check_signature(const Desired& desired, const GitSpec& signers) {
   if (!signers.wants_signature()) return {};
-  const bool committed = !desired.revision.empty() && !desired.revision.ends_with("-dirty");
+  const bool committed = is_committed(desired.revision);
   const auto commit = committed ? config::find_commit(desired.files.front(), desired.revision) : std::nullopt;
   if (!commit)
     return fail(ErrorCode::denied,

@@ -5,6 +5,7 @@
 #include "config/git/git_revision.h"
 #include "config/git/git_squash.h"
 #include "engine/safety/signature.h"
+#include "model/revision.h"
 
 namespace kiln::engine {
 namespace {
@@ -12,7 +13,7 @@ namespace {
 /// Whoever may write to the northbound may have written `live`.
 std::string why_not_held_to(const std::string& live, const std::string& branch, Descent of_branch) {
   if (live.empty()) return "no commit has been applied yet: run `kiln apply` from a clean commit";
-  if (live.ends_with("-dirty"))
+  if (is_dirty(live))
     return "the last applied configuration (" + live +
            ") had uncommitted changes: commit, push and apply them";
   if (of_branch != Descent::same && of_branch != Descent::newer)

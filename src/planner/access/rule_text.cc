@@ -35,8 +35,8 @@ std::string readable_string(const std::string& text) {
   return is_literal ? '\'' + text + '\'' : toml_string(text);
 }
 
-std::string strings_text(std::vector<std::string> texts) {
-  for (std::string& text : texts) text = readable_string(text);
+std::string strings_text(std::vector<std::string> texts, Quotes quotes = Quotes::readable) {
+  for (std::string& text : texts) text = quotes == Quotes::basic ? toml_string(text) : readable_string(text);
   return one_or_list(texts);
 }
 
@@ -115,10 +115,10 @@ bool is_hashed_name(std::string_view name) {
 
 }  // namespace
 
-std::string rule_text(std::string_view side, const SecurityRule& rule) {
+std::string rule_text(std::string_view side, const SecurityRule& rule, Quotes quotes) {
   std::vector<std::string> entries;
   if (!rule.peers.empty())
-    entries.push_back((side == "ingress" ? "from = " : "to = ") + strings_text(rule.peers));
+    entries.push_back((side == "ingress" ? "from = " : "to = ") + strings_text(rule.peers, quotes));
   for (const auto& [key, ranges] :
        {std::pair("tcp = ", &rule.tcp), std::pair("udp = ", &rule.udp), std::pair("sctp = ", &rule.sctp)}) {
     std::vector<std::string> ports;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -16,8 +17,11 @@
 
 namespace kiln::planner {
 
+/// Whether a text with double quotes may become a literal string.
+enum class Quotes : std::uint8_t { readable, basic };
+
 /// `{ from = "@app", tcp = 5432 }`. `side` is "ingress" or "egress".
-std::string rule_text(std::string_view side, const SecurityRule& rule);
+std::string rule_text(std::string_view side, const SecurityRule& rule, Quotes quotes = Quotes::readable);
 
 /// The values of a row that affect access, by key and in TOML.
 using WrittenValues = std::map<std::string, std::string>;

@@ -51,10 +51,6 @@ ovsdb::Value writable_value(const std::string& table, const std::string& name, c
   return value;
 }
 
-bool is_same_value(const ovsdb::Value& one, const ovsdb::Value& other) {
-  return (one.empty() && other.empty()) || one == other;
-}
-
 /// The elements or pairs of `one` that `other` lacks.
 ovsdb::Value difference_of(const ovsdb::Value& one, const ovsdb::Value& other) {
   return one.empty() || other.empty() ? one : ovsdb::mutated(one, {"", "delete", other}).value_or(one);
@@ -121,7 +117,7 @@ RowEdit update_between(const std::string& table, const Uuid& uuid, const ovsdb::
   for (const std::string& name : columns_of_both(before, after)) {
     const ovsdb::Value& old_value = column(before, name);
     const ovsdb::Value& new_value = column(after, name);
-    if (is_same_value(old_value, new_value)) continue;
+    if (old_value == new_value) continue;
     const bool has_elements = old_value.is_map() || new_value.is_map() || is_list_column(table, name);
     removed[name] = has_elements ? difference_of(old_value, new_value) : old_value;
     added[name] = has_elements ? difference_of(new_value, old_value) : new_value;
@@ -223,10 +219,10 @@ class Reverter {
       if (has_references || difference_of(added, now).empty())
         row[name] = union_of(difference_of(now, added), removed);
       is_reverted = difference_of(removed, column(row, name)).empty();
-    } else if (is_same_value(now, added) || name == kAssignedColumn) {
+    } else if (now == added || name == kAssignedColumn) {
       row[name] = removed;
     } else {
-      is_reverted = is_same_value(now, removed);
+      is_reverted = now == removed;
     }
     if (!is_reverted)
       kept_.insert(row_text(edit.table, edit.uuid, row) + " keeps another writer's value in " + name);

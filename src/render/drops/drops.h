@@ -13,9 +13,6 @@ std::string drops_text(const drops::Summary& summary, Style style, bool full);
 /// Only the suggested rules, as a TOML document.
 std::string drops_toml(const drops::Summary& summary);
 
-/// One rule as an inline table: `{ from = "@web", tcp = 5432 }`.
-std::string security_rule_toml(const SecurityRule& rule, bool is_ingress);
-
 /// As in schemas/drops.schema.json.
 std::string drops_json(const std::string& cluster, const drops::Summary& summary);
 

@@ -5,6 +5,7 @@
 
 #include "base/json_text.h"
 #include "drops/summary.h"
+#include "planner/access/rule_text.h"
 #include "render/drops/drops.h"
 #include "render/logs.h"
 
@@ -62,16 +63,17 @@ json endpoint(const drops::Endpoint& end) {
 }
 
 json suggestion(const drops::Suggestion& group) {
-  const auto rules = [](const std::vector<drops::SuggestedRule>& all, bool is_ingress) {
+  const auto rules = [](const std::vector<drops::SuggestedRule>& all, const char* side) {
     return list(all, [&](const drops::SuggestedRule& one) -> json {
-      return {
-          {"toml", security_rule_toml(one.rule, is_ingress)}, {"packets", one.packets}, {"wider", one.wider}};
+      return {{"toml", planner::rule_text(side, one.rule, planner::Quotes::basic)},
+              {"packets", one.packets},
+              {"wider", one.wider}};
     });
   };
   return {{"group", group.group},
           {"source", source(group.source)},
-          {"ingress", rules(group.ingress, true)},
-          {"egress", rules(group.egress, false)},
+          {"ingress", rules(group.ingress, "ingress")},
+          {"egress", rules(group.egress, "egress")},
           {"notes", group.notes}};
 }
 

@@ -11,9 +11,10 @@
 #include <vector>
 
 #include "base/text.h"
-#include "base/toml_string.h"
+#include "config/writing/toml_values.h"
 #include "drops/summary.h"
 #include "model/silence.h"
+#include "planner/access/rule_text.h"
 #include "render/drops/drops.h"
 #include "render/line.h"
 #include "render/logs.h"
@@ -57,21 +58,17 @@ std::string nodes_text(const std::set<std::string>& nodes) {
   return nodes.size() > 2 ? std::to_string(nodes.size()) + " nodes" : join({nodes.begin(), nodes.end()}, " ");
 }
 
-std::string toml_values(const std::vector<std::string>& values) {
-  return values.size() == 1 ? values.front() : '[' + join(values, ", ") + ']';
-}
-
 std::string comment(const std::string& text) {
   return "# " + one_line(text) + '\n';
 }
 
-std::string rule_list(const std::vector<drops::SuggestedRule>& rules, bool is_ingress) {
+std::string rule_list(const std::vector<drops::SuggestedRule>& rules, const std::string& side) {
   if (rules.empty()) return "";
-  std::string text = is_ingress ? "ingress = [\n" : "egress = [\n";
+  std::string text = side + " = [\n";
   for (const drops::SuggestedRule& suggested : rules) {
     for (const std::string& way : suggested.wider) text += "  " + comment("Wider than seen: " + way + '.');
-    text +=
-        "  " + security_rule_toml(suggested.rule, is_ingress) + ", " + comment(packets(suggested.packets));
+    text += "  " + planner::rule_text(side, suggested.rule, planner::Quotes::basic) + ", " +
+            comment(packets(suggested.packets));
   }
   return text + "]\n";
 }
@@ -199,21 +196,6 @@ class Page {
 }  // namespace
 }  // namespace drop_text
 
-std::string security_rule_toml(const SecurityRule& rule, bool is_ingress) {
-  std::vector<std::string> peers;
-  for (const std::string& peer : rule.peers) peers.push_back(toml_string(peer));
-  std::string text = (is_ingress ? "{ from = " : "{ to = ") + drop_text::toml_values(peers);
-  for (const auto& [key, ranges] : {std::pair("tcp", &rule.tcp), {"udp", &rule.udp}, {"sctp", &rule.sctp}}) {
-    std::vector<std::string> ports;
-    for (const PortRange& range : *ranges)
-      ports.push_back(range.size() == 1 ? range.text() : toml_string(range.text()));
-    if (!ports.empty()) text += fmt::format(", {} = {}", key, drop_text::toml_values(ports));
-  }
-  if (rule.icmp) text += ", icmp = true";
-  if (rule.protocol) text += fmt::format(", protocol = {}", *rule.protocol);
-  return text + " }";
-}
-
 std::string drops_toml(const drops::Summary& summary) {
   using drop_text::comment;
   std::string text = summary.suggestions.empty()
@@ -235,10 +217,11 @@ std::string drops_toml(const drops::Summary& summary) {
     for (const std::string& problem : problems)
       text += comment("Incomplete: " + (node.empty() ? "" : node + ": ") + problem);
   for (const drops::Suggestion& suggestion : summary.suggestions) {
-    const std::string key = suggestion.group.contains('.') ? toml_string(suggestion.group) : suggestion.group;
-    text += "\n[security-groups." + key + "] " + comment(suggestion.source.text());
+    text +=
+        "\n[security-groups." + config::toml_key(suggestion.group) + "] " + comment(suggestion.source.text());
     for (const std::string& note : suggestion.notes) text += comment(note);
-    text += drop_text::rule_list(suggestion.ingress, true) + drop_text::rule_list(suggestion.egress, false);
+    text += drop_text::rule_list(suggestion.ingress, "ingress") +
+            drop_text::rule_list(suggestion.egress, "egress");
   }
   return text;
 }

@@ -21,19 +21,6 @@ constexpr std::size_t kMostNamesInRow = 10;
 constexpr std::size_t kMostDiffsOfAKind = 10;
 constexpr std::string_view kEachNode = "<node>";  ///< stands for the name of each node in a group
 
-/// Splits the changes by a key, in the order in which the keys first occur.
-template <typename KeyOf>
-std::vector<ChangeList> split_changes(const ChangeList& changes, KeyOf key_of) {
-  std::map<std::string, std::size_t> positions;
-  std::vector<ChangeList> groups;
-  for (const Change* change : changes) {
-    const auto [at, is_new] = positions.try_emplace(key_of(*change), groups.size());
-    if (is_new) groups.emplace_back();
-    groups[at->second].push_back(change);
-  }
-  return groups;
-}
-
 /// Equal for changes of one kind that have the same attributes with the same old and new values. The name of
 /// the change's own host counts as the same value on every host.
 std::string diff_key(const Change& change) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,19 @@
 namespace kiln::render {
 
 using ChangeList = std::vector<const Change*>;
+
+/// Splits the changes by a key, in the order in which the keys first occur.
+template <typename KeyOf>
+std::vector<ChangeList> split_changes(const ChangeList& changes, KeyOf key_of) {
+  std::map<std::string, std::size_t> positions;
+  std::vector<ChangeList> groups;
+  for (const Change* change : changes) {
+    const auto [at, is_new] = positions.try_emplace(key_of(*change), groups.size());
+    if (is_new) groups.emplace_back();
+    groups[at->second].push_back(change);
+  }
+  return groups;
+}
 
 struct HostRow {
   std::vector<HostName> hosts;  ///< in natural order, each once

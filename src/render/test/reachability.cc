@@ -136,11 +136,6 @@ std::vector<Section> reachability_sections(const checks::Reachability& reachabil
   return sections;
 }
 
-std::string reachability_text(const checks::Reachability& reachability, const std::string& when,
-                              const Style& style, bool verbose) {
-  return draw_text(Document{.sections = reachability_sections(reachability, when, style, verbose)}, style);
-}
-
 std::string reachability_html(const checks::Reachability& reachability, const std::string& when) {
   std::string html;
   for (const Section& section : reachability_sections(reachability, when, kMarkdownStyle, true))

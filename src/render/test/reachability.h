@@ -22,8 +22,7 @@ std::string flow_text(const checks::Flow& flow, std::string_view arrow, bool who
 /// The matrix if there is one, and the lists of changes. `whole` shortens nothing.
 std::vector<Section> reachability_sections(const checks::Reachability& reachability, const std::string& when,
                                            const Style& style, bool whole);
-std::string reachability_text(const checks::Reachability& reachability, const std::string& when,
-                              const Style& style, bool verbose);
+
 /// The matrix, followed by the lists of changes.
 std::string reachability_html(const checks::Reachability& reachability, const std::string& when);
 

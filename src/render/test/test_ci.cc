@@ -3,17 +3,13 @@
 #include <algorithm>
 #include <cstddef>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "base/diag.h"
 #include "base/text.h"
 #include "checks/run.h"
 #include "checks/test_run.h"
-#include "render/document/document.h"
-#include "render/document/draw.h"
 #include "render/picture.h"
-#include "render/style.h"
 #include "render/test/reachability.h"
 #include "render/test/test_text.h"
 
@@ -82,33 +78,6 @@ Diags test_findings(const checks::TestRun& run) {
     }
   }
   return findings;
-}
-
-std::string test_markdown(const checks::TestRun& run, std::size_t most) {
-  List problems;
-  for (const health::RejectedRow& row : run.rejected)
-    problems.items.push_back({.label = "rejected by OVN:", .text = rejection_text(row), .tone = Tone::bad});
-  for (const checks::CheckResult& check : run.checks) {
-    if (check.passed()) continue;
-    problems.items.push_back({.label = "failed:", .text = check.traffic.title(), .tone = Tone::bad});
-    for (const std::string& line : failure_lines(check))
-      problems.items.back().below.push_back({.text = line});
-  }
-  Document document{.command = "test",
-                    .cluster = run.cluster,
-                    .verdict = run.passed() ? "passed" : "failed",
-                    .about = fmt::format("{} (OVN {}).", test_summary(run), run.version),
-                    .sections = {{.title = "Problems", .blocks = {std::move(problems)}}}};
-  if (!run.down.empty()) {
-    List moves;
-    for (const std::string& line : failover_lines(run.failover)) moves.items.push_back({.text = line});
-    document.sections.push_back({.title = failover_title(run.failover), .blocks = {std::move(moves)}});
-  }
-  if (!run.since.empty())
-    for (Section& section :
-         reachability_sections(*run.reachability, "since " + run.since, kMarkdownStyle, false))
-      document.sections.push_back(std::move(section));
-  return draw_markdown(document, most);
 }
 
 }  // namespace kiln::render

@@ -4,13 +4,18 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/text.h"
 #include "checks/probes/probe.h"
 #include "model/finding.h"
+#include "render/document/document.h"
+#include "render/document/draw.h"
 #include "render/line.h"
+#include "render/table.h"
 #include "render/test/reachability.h"
 
 namespace kiln::render {
@@ -24,6 +29,15 @@ std::string probe_text(const checks::ProbeResult& result, Tone tone, const Style
   if (cause.empty() || !result.outcome.reason.empty())
     text += hanging("        ", one_line(checks::verdict_text(result.outcome)), style);
   return cause.empty() ? text : text + hanging("        ", one_line(cause), style);
+}
+
+/// "6 probes", or "14 probes stand for 312 connections".
+std::string coverage_text(const checks::CheckResult& check) {
+  return count_of(check.probes.size(), "probe", "probes") +
+         (check.connections > check.probes.size()
+              ? fmt::format(" {} for {} connections", check.probes.size() == 1 ? "stands" : "stand",
+                            check.connections)
+              : "");
 }
 
 std::string check_result_text(const checks::CheckResult& check, const Style& style, bool verbose) {
@@ -48,6 +62,69 @@ std::string check_result_text(const checks::CheckResult& check, const Style& sty
   return text;
 }
 
+/// "2 checks passed, 1 failed; OVN rejected 1 row".
+std::string test_summary(const checks::TestRun& run) {
+  const auto passed =
+      static_cast<std::size_t>(std::ranges::count_if(run.checks, &checks::CheckResult::passed));
+  std::string text = run.checks.empty() ? "the configuration has no [[checks]]"
+                                        : count_of(passed, "check", "checks") + " passed";
+  if (passed < run.checks.size()) text += fmt::format(", {} failed", run.checks.size() - passed);
+  if (const auto undecided = std::ranges::count_if(run.checks, &checks::CheckResult::is_undecided);
+      undecided > 0)
+    text += fmt::format(", {} of them undecided", undecided);
+  if (!run.rejected.empty()) text += "; OVN rejected " + count_of(run.rejected.size(), "row", "rows");
+  if (run.rejected.empty() && run.checks.empty()) text += "; OVN accepted all rows";
+  if (run.reachability && !run.reachability->undecided.empty())
+    text += "; some changes of traffic are undecided";
+  if (!run.down.empty()) text += "; down: " + join({run.down.begin(), run.down.end()}, ", ");
+  return text;
+}
+
+Section failover_section(const checks::Failover& failover) {
+  List moves;
+  for (const checks::GatewayChange& gateway : failover.gateways)
+    moves.items.push_back({.text = gateway.text()});
+  if (moves.items.empty()) moves.items.push_back({.text = "no gateway had to move"});
+  const std::string took =
+      failover.took ? fmt::format(" ({:.1f} s)", static_cast<double>(failover.took->count()) / 1000) : "";
+  return {.title = "Failover" + took, .blocks = {std::move(moves)}, .tone = Tone::plain};
+}
+
+List failed_checks(const checks::TestRun& run) {
+  List failed;
+  for (const checks::CheckResult& check : run.checks) {
+    if (check.passed()) continue;
+    failed.items.push_back({.label = "failed:", .text = check.traffic.title(), .tone = Tone::bad});
+    for (const std::string& line : failure_lines(check)) failed.items.back().below.push_back({.text = line});
+  }
+  return failed;
+}
+
+/// `results` are those of the checks, in as much detail as the format has room for.
+Document test_document(const checks::TestRun& run, std::vector<SectionBlock> results, const Style& style,
+                       bool whole) {
+  List rejected;
+  for (const health::RejectedRow& row : run.rejected) {
+    rejected.items.push_back(
+        {.label = std::string(style.cross()) + ' ', .text = rejection_text(row), .tone = Tone::bad});
+    if (!row.fix.empty()) rejected.items.back().below = {{.label = "fix: ", .text = row.fix, .indent = 6}};
+  }
+  std::vector<Section> sections{
+      {.title = "Rows that OVN rejects", .blocks = {std::move(rejected)}, .tone = Tone::plain}};
+  if (!run.down.empty()) sections.push_back(failover_section(run.failover));
+  sections.push_back({.title = "Checks", .blocks = std::move(results), .tone = Tone::plain});
+  const std::string when = run.since.empty() ? "" : "since " + run.since;
+  if (run.reachability)
+    std::ranges::move(reachability_sections(*run.reachability, when, style, whole),
+                      std::back_inserter(sections));
+  return {.command = "test",
+          .cluster = run.cluster,
+          .verdict = run.passed() ? "passed" : "failed",
+          .tone = run.passed() ? Tone::good : Tone::bad,
+          .about = fmt::format("{} (OVN {}).", test_summary(run), run.version),
+          .sections = std::move(sections)};
+}
+
 std::string hops_text(const char* heading, const std::vector<checks::Hop>& hops, const Style& style) {
   if (hops.empty()) return "";
   std::string text = std::string(heading) + ":\n";
@@ -60,14 +137,6 @@ std::string hops_text(const char* heading, const std::vector<checks::Hop>& hops,
 }
 
 }  // namespace
-
-std::string coverage_text(const checks::CheckResult& check) {
-  return count_of(check.probes.size(), "probe", "probes") +
-         (check.connections > check.probes.size()
-              ? fmt::format(" {} for {} connections", check.probes.size() == 1 ? "stands" : "stand",
-                            check.connections)
-              : "");
-}
 
 std::string rejection_text(const health::RejectedRow& row) {
   const std::string place = row.place.text();
@@ -87,63 +156,34 @@ std::vector<std::string> failure_lines(const checks::CheckResult& check) {
   return lines;
 }
 
-std::string failover_title(const checks::Failover& failover) {
-  return failover.took
-             ? fmt::format("Failover ({:.1f} s)", static_cast<double>(failover.took->count()) / 1000)
-             : "Failover";
-}
-
-std::vector<std::string> failover_lines(const checks::Failover& failover) {
-  std::vector<std::string> lines;
-  for (const checks::GatewayChange& gateway : failover.gateways) lines.push_back(gateway.text());
-  if (lines.empty()) lines.emplace_back("no gateway had to move");
-  return lines;
-}
-
-std::string test_summary(const checks::TestRun& run) {
-  const auto passed =
-      static_cast<std::size_t>(std::ranges::count_if(run.checks, &checks::CheckResult::passed));
-  std::string text = run.checks.empty() ? "the configuration has no [[checks]]"
-                                        : count_of(passed, "check", "checks") + " passed";
-  if (passed < run.checks.size()) text += fmt::format(", {} failed", run.checks.size() - passed);
-  if (const auto undecided = std::ranges::count_if(run.checks, &checks::CheckResult::is_undecided);
-      undecided > 0)
-    text += fmt::format(", {} of them undecided", undecided);
-  if (!run.rejected.empty()) text += "; OVN rejected " + count_of(run.rejected.size(), "row", "rows");
-  if (run.rejected.empty() && run.checks.empty()) text += "; OVN accepted all rows";
-  if (run.reachability && !run.reachability->undecided.empty())
-    text += "; some changes of traffic are undecided";
-  if (!run.down.empty()) text += "; down: " + join({run.down.begin(), run.down.end()}, ", ");
-  return text;
-}
-
 std::string test_text(const checks::TestRun& run, const Style& style, bool verbose) {
-  std::vector<std::string> sections;
-  if (!run.rejected.empty()) sections.emplace_back("Rows that OVN rejects:\n");
-  for (const health::RejectedRow& row : run.rejected) {
-    sections.back() +=
-        hanging("  " + std::string(style.cross()) + ' ', one_line(rejection_text(row)), style, Tone::bad);
-    if (!row.fix.empty()) sections.back() += hanging("      fix: ", one_line(row.fix), style);
-  }
-  if (!run.down.empty()) {
-    sections.push_back(failover_title(run.failover) + ":\n");
-    for (const std::string& line : failover_lines(run.failover))
-      sections.back() += hanging("  ", one_line(line), style);
-  }
-  if (!run.checks.empty()) sections.emplace_back("Checks:\n");
+  Listing results;
   std::size_t probes = 0;
   for (const checks::CheckResult& check : run.checks) {
-    sections.back() += check_result_text(check, style, verbose);
+    results.lines += check_result_text(check, style, verbose);
     probes += check.probes.size();
   }
-  if (!run.since.empty())
-    sections.push_back(reachability_text(*run.reachability, "since " + run.since, style, verbose));
-  sections.push_back(
-      hanging("",
-              fmt::format("{} ({} on OVN {}, {})", one_line(test_summary(run)),
-                          count_of(probes, "probe", "probes"), run.version, duration_text(run.took)),
-              style, run.passed() ? Tone::good : Tone::bad));
-  return join(sections, "\n");
+  Document document = test_document(run, {std::move(results)}, style, verbose);
+  const std::string totals =
+      fmt::format("{} ({} on OVN {}, {})", test_summary(run), count_of(probes, "probe", "probes"),
+                  run.version, duration_text(run.took));
+  document.sections.push_back({.title = "", .blocks = {Paragraph{totals, document.tone}}, .ends_text = true});
+  return draw_text(document, style);
+}
+
+std::string test_markdown(const checks::TestRun& run, std::size_t most) {
+  return draw_markdown(test_document(run, {failed_checks(run)}, kMarkdownStyle, false), most);
+}
+
+std::string test_html(const checks::TestRun& run, const std::string& made_at) {
+  Table table({"check", "result", "coverage"});
+  for (const checks::CheckResult& check : run.checks)
+    table.row({check.traffic.title(), check.passed() ? "passed" : Table::Cell("failed", Tone::bad),
+               coverage_text(check)});
+  Document document = test_document(run, {failed_checks(run), std::move(table)}, kMarkdownStyle, true);
+  document.verdict = "test " + document.verdict;
+  document.about += " Tested " + made_at + '.';
+  return draw_html(document);
 }
 
 std::string trace_text(const checks::ProbeResult& result, const std::string& about, const Style& style) {

@@ -6,6 +6,7 @@
 #include "base/quote.h"
 #include "base/text.h"
 #include "base/uuid.h"
+#include "model/revision.h"
 #include "model/run_record.h"
 #include "resources/context.h"
 #include "resources/host/authority.h"
@@ -45,7 +46,7 @@ bool is_revision(const std::string& text) {
   const bool fit = id.size() >= 7 && id.size() <= 64 && std::ranges::all_of(id, [](char letter) {
                      return (letter >= '0' && letter <= '9') || (letter >= 'a' && letter <= 'f');
                    });
-  return fit && (text.size() == id.size() || text.substr(id.size()) == "-dirty");
+  return fit && (text.size() == id.size() || text.substr(id.size()) == kDirtySuffix);
 }
 
 class Deployment : public Resource {
