@@ -6,6 +6,7 @@
 
 #include "base/address.h"
 #include "base/text.h"
+#include "catalog/global_options.h"
 #include "doctor/checks.h"
 #include "resources/central/central.h"
 #include "resources/central/rbac.h"
@@ -151,7 +152,7 @@ std::optional<std::string> external_id(const Patient& patient, const HostName& h
 RowsLook northbound_look() {
   return {Database::northbound, "NB_Global", {"connections", "options"}};
 }
-constexpr const char* kNorthdKey = "northd_probe_interval";
+const std::string kNorthdKey(catalog::kNorthdProbeOption);
 constexpr const char* kRemoteKey = "ovn-remote-probe-interval";
 
 void judge_rows_of_probes(const Patient& patient, Examination& found) {

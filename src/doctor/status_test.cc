@@ -3,8 +3,10 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <set>
 
 #include "doctor/checks.h"
+#include "doctor/doctor_for_test.h"
 #include "engine/fakes_for_test.h"
 #include "resources/nb/roster.h"
 
@@ -239,6 +241,40 @@ TEST(Pending, is_the_last_word_of_doctor) {
   EXPECT_TRUE(is_healthy(status));
   status.chassis[0].node = "";  // a stranger's, to which every other keeps a tunnel
   EXPECT_FALSE(is_healthy(status));
+}
+
+/// The subjects and evidence of the findings of that severity, when the hosts are as in the ward.
+std::set<std::string> in_status(const Ward& ward, Health severity) {
+  engine::Bench bench;
+  bench.transport.otherwise = Absent{};
+  for (const auto& [probe, fact] : ward.facts.all()) bench.transport.answers[probe] = fact;
+  std::set<std::string> texts;
+  for (const Finding& finding : read_status(ward.desired, bench.seams, bench.limits).findings)
+    if (finding.severity == severity) texts.insert(finding.subject + ": " + finding.evidence);
+  EXPECT_TRUE(bench.transport.acted.empty());
+  return texts;
+}
+
+TEST(Status, fails_where_doctor_fails_and_only_warns_where_doctor_warns) {
+  const std::string twice =
+      "port p-n1: it is the iface-id of w-n1 on n1 and tap0 on n2: they compete for the port";
+  Ward ward;
+  const std::set<std::string> before = in_status(ward, Health::fail);
+  ward.edit_rows("n2", Database::open_vswitch, "Interface", [](ovsdb::Table& rows) {
+    rows[numbered(3)] = {{"name", "tap0"},
+                         {"external_ids", ovsdb::Value::string_map({{"iface-id", "p-n1"}})}};
+  });
+  std::set<std::string> expected = before;
+  EXPECT_TRUE(expected.insert(twice).second);
+  EXPECT_EQ(in_status(ward, Health::fail), expected);
+
+  // During a migration, both chassis are requested.
+  ward.edit_rows(kCluster, Database::northbound, "Logical_Switch_Port", [](ovsdb::Table& rows) {
+    rows[numbered(1)]["options"] = ovsdb::Value::string_map({{"requested-chassis", "n1,n2"}});
+  });
+  EXPECT_EQ(in_status(ward, Health::fail), before);
+  EXPECT_TRUE(std::ranges::any_of(in_status(ward, Health::warn),
+                                  [](const std::string& text) { return text.starts_with("port p-n1: "); }));
 }
 
 }  // namespace

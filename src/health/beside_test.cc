@@ -163,6 +163,7 @@ TEST_F(BesideTest, an_option_that_drops_what_no_acl_allows_counts_where_there_is
   EXPECT_EQ(told(), "");
   switches_[row(1)]["acls"] = ovsdb::Value(row(6));
   add_acl(row(6), "allow-related", 1000);
+  acls_[row(6)]["external_ids"] = ids({{"kiln-meant", "true"}});
   EXPECT_EQ(told(),
             "logical-switch/ls1 on cluster: options:default_acl_drop of NB_Global is true, and ls1 has ACLs: "
             "traffic that no ACL allows is dropped\n");

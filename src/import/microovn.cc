@@ -84,18 +84,14 @@ class Tree {
   const FileIo& files_;
 };
 
-bool is_there(const FileIo& files, const std::string& path) {
-  return !files.match(path).empty();
-}
-
 /// Without its word: who holds a database is a central, who has a controller's certificate is a chassis.
 Member member_of(const std::string& folder, const std::map<std::string, std::string>& variables,
                  const FileIo& files) {
   Member member{folder.substr(folder.rfind('/') + 1), "", {}};
   const auto local = variables.find("OVN_LOCAL_IP");
   if (local != variables.end()) member.ip = bare(local->second);
-  if (is_there(files, folder + "/data/central/db/ovnnb_db.db")) member.services.emplace_back("central");
-  if (is_there(files, folder + "/data/pki/ovn-controller-cert.pem"))
+  if (files.is_there(folder + "/data/central/db/ovnnb_db.db")) member.services.emplace_back("central");
+  if (files.is_there(folder + "/data/pki/ovn-controller-cert.pem"))
     member.services.insert(member.services.end(), {"chassis", "switch"});
   return member;
 }

@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/release.h"
 #include "base/version.h"
 #include "model/silence.h"
 #include "model/step_role.h"
@@ -84,7 +85,7 @@ class Projection {
   void upgrade_ovn(const HostName& host) {
     const std::string& release = desired_.packages.ovn;
     const std::string before = resources::report_of(host, false, facts_).version();
-    const bool is_newer = resources::release_of(before) < resources::release_of(release);
+    const bool is_newer = release_of(before) < release_of(release);
     install(host, resources::ovn_upgrade_look(desired_.packages), release);
     edit<ReleaseSeen>(host, ReleaseLook{}, [&](ReleaseSeen& seen) {
       if (seen.northd != Program::none) seen.northd = Program::older;

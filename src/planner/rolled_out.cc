@@ -9,6 +9,7 @@
 #include "resources/context.h"
 #include "resources/ids.h"
 #include "resources/nb/roster.h"
+#include "resources/relay/remotes.h"
 
 namespace kiln::planner {
 namespace {
@@ -28,7 +29,7 @@ bool has_settings_of(const Change& change, const std::string& record, const Desi
   if (record.substr(2, record.find(' ', 2) - 2) == desired.chassis_digest) return true;
   const auto own = desired.node_digests.find(change.host);
   // The database addresses come from the tables of other nodes.
-  return own != desired.node_digests.end() && !change.touches("external_ids:ovn-remote") &&
+  return own != desired.node_digests.end() && !change.touches(resources::kRemoteAttribute) &&
          record.contains(node_field(own->first, own->second));
 }
 

@@ -1,20 +1,30 @@
 # pki's workbench makes the certificates that certificate_test.cc and trust_test.cc show to the resources.
 kiln_layer(resources RANK 5
-  SOURCES
-    barrier.cc context.cc daemon.cc ids.cc kinds.cc kinds_page.cc placement.cc resources.cc services.cc steps.cc trusted.cc
-    host/apt.cc host/guard.cc host/openvswitch_package.cc host/package_files.cc host/packages.cc host/authority.cc host/holders.cc host/mark.cc host/modes.cc host/own_certificate.cc host/trust.cc host/certificate.cc host/logging.cc host/tls_checks.cc
-    central/database.cc central/unwanted_database.cc central/election_timer.cc central/joining.cc central/membership.cc central/firewall.cc central/firewalld.cc central/admitted.cc central/rbac.cc central/reach.cc central/readiness.cc central/release_notes.cc central/rollout.cc central/schema.cc central/server.cc central/upgrade.cc central/trace.cc central/listener.cc central/northd.cc central/quorum_needed.cc central/client.cc central/listen_target.cc
-    ovs/openvswitch.cc ovs/bridge.cc ovs/unwanted_bridge.cc ovs/chassis.cc ovs/cms_options.cc ovs/unwanted_chassis.cc ovs/plugged.cc ovs/port_columns.cc
-    ovs/bridge_ports.cc ovs/chassis_options.cc ovs/shared_list.cc ovs/port_move.cc ovs/reopen_link.cc ovs/stopped_guests.cc ovs/unwanted_workload.cc ovs/workload.cc ovs/workload_unit.cc
-    bgp/asn.cc bgp/checks.cc bgp/configuration.cc bgp/daemon.cc bgp/ports.cc bgp/seen.cc bgp/troubles.cc bgp/vrf.cc
-    provider/files.cc provider/gateways.cc provider/object_name.cc provider/provider.cc provider/published_settings.cc provider/seen.cc provider/user.cc
+  SOURCES barrier.cc context.cc daemon.cc ids.cc kinds.cc kinds_page.cc placement.cc program_copy.cc removal.cc
+    resources.cc services.cc steps.cc trusted.cc
+    bgp/asn.cc bgp/checks.cc bgp/configuration.cc bgp/daemon.cc bgp/ports.cc bgp/seen.cc bgp/troubles.cc
+    bgp/vrf.cc
+    central/admitted.cc central/client.cc central/database.cc central/election_timer.cc central/firewall.cc
+    central/firewalld.cc central/joining.cc central/listen_target.cc central/listener.cc
+    central/membership.cc central/northd.cc central/quorum_needed.cc central/rbac.cc central/reach.cc
+    central/readiness.cc central/release_notes.cc central/rollout.cc central/schema.cc central/server.cc
+    central/trace.cc central/unwanted_database.cc central/upgrade.cc
     clients/incus.cc clients/service.cc
-    program_copy.cc
+    host/apt.cc host/authority.cc host/certificate.cc host/guard.cc host/holders.cc host/logging.cc
+    host/mark.cc host/modes.cc host/openvswitch_package.cc host/own_certificate.cc host/package_files.cc
+    host/packages.cc host/tls_checks.cc host/trust.cc
+    nb/api_sequence.cc nb/deployment.cc nb/global_options.cc nb/overlay_networks.cc nb/roster.cc nb/rows.cc
+    ovs/bridge.cc ovs/bridge_ports.cc ovs/chassis.cc ovs/chassis_options.cc ovs/cms_options.cc
+    ovs/openvswitch.cc ovs/plugged.cc ovs/port_columns.cc ovs/port_move.cc ovs/reopen_link.cc
+    ovs/shared_list.cc ovs/stopped_guests.cc ovs/unwanted_bridge.cc ovs/unwanted_chassis.cc
+    ovs/unwanted_workload.cc ovs/workload.cc ovs/workload_unit.cc
     podman/network_files.cc podman/podman.cc
+    provider/files.cc provider/gateways.cc provider/object_name.cc provider/provider.cc
+    provider/published_settings.cc provider/seen.cc provider/user.cc
     relay/relay.cc relay/remotes.cc relay/state.cc relay/unit.cc
-    nb/global_options.cc nb/roster.cc nb/rows.cc nb/api_sequence.cc nb/deployment.cc nb/overlay_networks.cc
-    rows/adoption.cc rows/global_marks.cc rows/newer_values.cc rows/references.cc rows/referrers.cc rows/renames.cc
-    rows/exclusive.cc rows/hold.cc rows/unwanted_row.cc rows/owned.cc rows/wanted_row.cc rows/row_comparer.cc rows/unchanged_rows.cc
+    rows/adoption.cc rows/exclusive.cc rows/global_marks.cc rows/hold.cc rows/newer_values.cc rows/owned.cc
+    rows/references.cc rows/referrers.cc rows/renames.cc rows/row_comparer.cc rows/unchanged_rows.cc
+    rows/unwanted_row.cc rows/wanted_row.cc
   DEPENDS base ovsdb pki model catalog rows network
   LINK nlohmann_json::nlohmann_json
   TESTS

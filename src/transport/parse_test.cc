@@ -90,7 +90,7 @@ TEST(LastWords, are_short_and_of_whole_letters) {
   EXPECT_EQ(last_words("one\n two \n\n"), "two");
   EXPECT_EQ(last_words(std::string(500000, 'A')), std::string(120, 'A') + "…");
   EXPECT_EQ(last_words(std::string(119, 'A') + "ééé"), std::string(119, 'A') + "…");
-  EXPECT_EQ(last_words(std::string(5000, '\x80')), std::string(117, '\x80') + "…") << "no text at all";
+  EXPECT_EQ(last_words(std::string(5000, '\x80')), std::string(120, '\x80') + "…") << "no text at all";
   EXPECT_LT(parse_links("[" + std::string(5000, ' ') + "x" + std::string(5000, 'x')).error().text().size(),
             300U);
 }

@@ -16,6 +16,7 @@
 #include "health/works.h"
 #include "health/works_parts.h"
 #include "model/silence.h"
+#include "network/host_settings.h"
 #include "network/row.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
@@ -101,12 +102,11 @@ class TunnelTrial {
 
   /// The largest packet that the tunnels of the node can carry. A loopback does not show that.
   int link_limit(const NodeSpec& node) const {
-    constexpr int kEthernetMtu = 1500;
     constexpr int kJumboMtu = 9216;
     int least = kJumboMtu;
     for (const std::string& ip : node.encap_ips()) {
       const LinkSeen* link = health::underlay(node, ip, host_of(node));
-      const int mtu = link == nullptr || link->mtu > kJumboMtu ? kEthernetMtu : link->mtu;
+      const int mtu = link == nullptr || link->mtu > kJumboMtu ? network::kEthernetMtu : link->mtu;
       least = std::min(least, mtu - health::tunnel_overhead(node, ip));
     }
     constexpr int kMostEspBytes = 42;

@@ -52,7 +52,6 @@ Report report_of(const HostName& node, bool central, const Facts& facts);
 using kiln::upstream_version;
 /// The same of a package on a host; "" where it is not there, or not known.
 std::string upstream_version(const Facts& facts, const HostName& host, const std::string& package);
-using kiln::release_of;
 
 /// Why the node does not run this release, all of it, or "".
 std::string why_not_ready(const Report& report, std::string_view release);
