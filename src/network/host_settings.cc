@@ -100,6 +100,11 @@ Offer dhcp_offer(const Row& options) {
   return offer;
 }
 
+bool advertises_slaac(const Row& router_port) {
+  const std::string& mode = router_port.entry("ipv6-ra-configs", "address_mode");
+  return mode == "slaac" || mode == "dhcpv6_stateless";
+}
+
 Offer advertised_offer(const Model& model, const Row& on) {
   Offer offer;
   std::vector<std::pair<int, HostRoute>> routes;  // each with its preference

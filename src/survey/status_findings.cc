@@ -22,8 +22,9 @@ class StatusFindings {
         add("hosts", node.name,
             "cannot be inspected: " + (node.problem.empty() ? "unreachable" : node.problem));
         explained_.insert(node.name);
+      } else if (!node.problem.empty()) {
+        add("nodes", node.name, node.problem);
       }
-      if (!node.problem.empty()) add_unexplained("nodes", node.name, node.problem);
       if (node.former) add("nodes", node.name, "no longer configured, but not removed yet");
       for (const ServiceStatus& service : node.services)
         if (!service.is_healthy())

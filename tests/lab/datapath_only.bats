@@ -40,7 +40,7 @@ setup() { the_file; }
   # Whoever runs the centrals is told of chassis that no file of his has.
   run -1 kiln status central.toml
   shows "n2 not configured"
-  shows "2 chassis match no configured node"
+  shows "problem: chassis n2, chassis n3: it matches no configured node"
 }
 
 @test "ovn-nbctl, ovn-sbctl and ovn-trace talk to the centrals of the others" {

@@ -169,6 +169,8 @@ PY
   on n3 ovs-vsctl add-port br-int twin -- set Interface twin type=internal external_ids:iface-id=ls1-vm1
   run -0 found iface-ids FAIL "port ls1-vm1" "twin on n3"
   only iface-ids
+  run -1 kiln status "$file"
+  shows "problem: port ls1-vm1: *twin on n3*unhealthy*sent no packets"
   on n1 ovn-nbctl set Logical_Switch_Port ls1-vm1 options:requested-chassis=n1,n3
   on n2 ovs-vsctl add-port br-int twin -- set Interface twin type=internal external_ids:iface-id=ls1-vm2
   run -0 found iface-ids WARN "port ls1-vm1" "requested-chassis indicates a migration"

@@ -54,7 +54,7 @@ all_works() {
   on n4 systemctl stop kiln-relay
   run -1 kiln status
   on n4 systemctl start kiln-relay
-  shows "problem: n4: service relay is stopped"
+  shows "problem: n4: kiln-relay* is inactive"
   eventually 60 kiln status
 }
 

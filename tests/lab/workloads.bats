@@ -80,7 +80,7 @@ vm_is_down() { # WHY
   [ "$(on n3 ovs-vsctl get Interface tap0 ofport)" = -1 ]
   vm_is_down "does not exist"
   run -0 kiln status "$file"
-  shows "warning: workload guest is down"
+  shows "warning: workload/guest on n?: workload guest is down"
   run -1 kiln doctor "$file"
   shows "WARN workload/guest*workload guest is down"
   run -1 kiln verify "$file"

@@ -4,7 +4,7 @@
 Every #include "…" in src/ goes to the same folder or to one of a strictly lower rank; heavy libraries
 are included only where heavy_includes.txt allows; only render/ and cli/ write to stdout and stderr; a kind
 of resource is compared by its constant, and its id taken apart by model/id.h alone; only network/ reads the
-columns that connect ports, place gateways and hold addresses; no file is longer than
+columns that connect ports, place gateways and hold addresses; each concept of HOMES is written only in its home; no file is longer than
 600 lines (a test: 1000). Prints file:line: what, and exits with 1 if there was anything.
 
 usage: layers.py [ROOT]      check ROOT/src (default: the repository)
@@ -38,6 +38,25 @@ TOPOLOGY = re.compile(r'(?<!places\.)\b(?:texts?|at|find|column|text_in|option_i
                       r'"(router-port|peer|networks|addresses|dynamic_addresses|ha[-_]chassis[-_]group|gateway[-_]chassis)"\)')
 # The catalog describes these columns. The other two files read the southbound database, and copy a column.
 MAY_READ_TOPOLOGY = ("network/", "catalog/", "checks/testbed/outage.cc", "checks/testbed/testbed.cc")
+
+READ = r'(?<!places\.)\b(?:texts?|at|find|column|text_in|option_in|option|entry|is_set|value|map|number|flag)\((?:[^()"]|\([^()]*\))*'
+# (the concept, how a copy of it looks, its home, and the files that may match for another reason)
+HOMES = [
+    ("the order of ACLs", READ + r'"(apply-after-lb|tier|default_acl_drop)"\)', "network/filters.h", ("network/", "catalog/")),
+    # The second file reads nftables.
+    ("what an ACL drops", r'[!=]= "reject"', "network/filters.h", ("network/filters.", "doctor/nft_ruleset.cc")),
+    # The provider writes these options. The last file finds the row that a line of northd's log quotes.
+    ("what a guest is told", r'\b(option|entry|option_in)\([^()]*"(mtu|router|dns_server|netmask|classless_static_route|rdnss)"\)'
+     r'|"ipv6[-_]ra[-_]configs", "|\bk\w*EthernetMtu =', "network/host_settings.h", ("network/", "serve/", "health/rejected_rows.cc")),
+    ("a parsed VIP", r"\b(struct|class) (\w*Vip|Virtual(Service|Address)|Translation)\b(?!;)", "network/translations.h",
+     ("network/translations.h", "health/live_vips.h")),
+    ("a finding", r"\b(struct|class) (Trouble|(Audit|Doctor|Status|Health)?Finding) [{:]", "model/finding.h", ("model/finding.h",)),
+    ("the layout of a page or comment", r"<!doctype|<h2|<!-- kiln|```diff", "render/document/", ("render/document/",)),
+    ("the decoding of UTF-8", r"&\s*0x[cC]0U?\)\s*[!=]=\s*0x80|\bUTF8_getc\b|\butf8proc_", "base/utf8.h", ("base/utf8.cc",)),
+    ("base64", r"0123456789\+/|\bEVP_DecodeBlock\b", "base/quote.h", ("base/quote.cc",)),
+    ("the quoting of TOML keys", r"\b(as_key|toml_key)\([^()]*\) \{", "config/writing/", ("config/writing/",)),
+    ("running a plan", r"\bengine::(admit|run_steps|carry_out)\(", "engine/", ("engine/",)),
+]
 
 
 def read_heavy(path):
@@ -98,6 +117,9 @@ def check_file(root, path, heavy):
         column = TOPOLOGY.search(line.split(" // ")[0])
         if column and not name.startswith(MAY_READ_TOPOLOGY) and "_test." not in name:
             yield f"src/{name}:{number}: only network/ interprets `{column[1]}`"
+        for concept, copy, home, allowed in HOMES:
+            if "_test." not in name and not name.startswith(allowed) and re.search(copy, line.split(" // ")[0]):
+                yield f"src/{name}:{number}: {concept} has one home: use {home}"
         if not found and not may_print and PRINT.search(code):
             yield f"src/{name}:{number}: only render/ and cli/ print"
         if KIND.search(code):
@@ -137,6 +159,18 @@ PLANTED = [
     ("addresses of a spec", "config/a.cc", 'auto f() { return port.texts("addresses"); }\n', "only network/"),
     ("gateway of a row", "health/a.cc", 'auto f() { return column(*row, "gateway_chassis"); }\n', "only network/"),
     ("router port", "serve/a.cc", 'auto f() { return column(row, "options").at("router-port"); }\n', "only network/"),
+    ("ACL tier", "health/a.cc", 'auto f() { return column(row, "tier"); }\n', "use network/filters.h"),
+    ("ACL stage", "planner/a.cc", 'auto f() { return acl.option("apply-after-lb"); }\n', "use network/filters.h"),
+    ("ACL action", "config/a.cc", 'bool f() { return action == "drop" || action == "reject"; }\n', "use network/filters.h"),
+    ("MTU of DHCP", "cli/a.cc", 'auto f() { return dhcp->option("mtu"); }\n', "use network/host_settings.h"),
+    ("router advertisement", "checks/a.cc", 'auto f() { return port.entry("ipv6-ra-configs", "x"); }\n', "use network/host_settings.h"),
+    ("VIP type", "config/a.cc", "struct VirtualService {\n", "use network/translations.h"),
+    ("finding type", "survey/a.h", "struct Finding {\n", "use model/finding.h"),
+    ("page", "render/plan/a.cc", 'auto f() { return "<h2>Plan</h2>"; }\n', "use render/document/"),
+    ("UTF-8", "render/a.cc", "bool f(int c) { return (c & 0xc0) == 0x80; }\n", "use base/utf8.h"),
+    ("base64", "serve/a.cc", 'auto k = "wxyz0123456789+/";\n', "use base/quote.h"),
+    ("TOML key", "cli/a.cc", "std::string as_key(const std::string& name) {\n", "use config/writing/"),
+    ("second loop", "cli/a.cc", "void f() { engine::run_steps(plan); }\n", "use engine/"),
     ("long file", "base/a.cc", "\n" * 601, "split it"),
     ("long test", "base/a_test.cc", "\n" * 1001, "split it"),
 ]
@@ -148,6 +182,7 @@ ALLOWED = [
     ("base/a_test.cc", "\n" * 700),
     ("config/b.cc", 'void f() { error(port.places.at("addresses")); port["addresses"] = {}; }\n'),
     ("network/a.cc", 'auto f() { return port.texts("addresses"); }\n'),
+    ("network/filters.cc", 'bool f() { return acl.number("tier") > 0 || action == "reject"; }\n'),
     ("cli/arguments.cc", "#include <CLI/CLI.hpp>\n"),
 ]
 

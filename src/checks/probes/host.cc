@@ -77,8 +77,7 @@ void add_derived_addresses(network::SwitchHosts& hosts, const network::Row& row,
   const auto names_no_address = [](const std::string& entry) { return addresses_in_option(entry).empty(); };
   const bool may_use_any = std::ranges::all_of(row.column("port_security").as_strings(), names_no_address);
   for (const network::Link& link : links) {
-    const std::string mode = link.router_port->entry("ipv6-ra-configs", "address_mode");
-    if (!may_use_any || (mode != "slaac" && mode != "dhcpv6_stateless")) continue;
+    if (!may_use_any || !network::advertises_slaac(*link.router_port)) continue;
     for (const Prefix& subnet : networks_of(*link.router_port))
       for (const Mac mac : port.macs)
         if (subnet.address.v6 && subnet.length == 64 && !port.is_assigned(eui64_address(subnet, mac)))
