@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "fuzz.h"
 #include "planfile/saved_plan.h"
+#include "render/explain_resource.h"
 #include "render/line.h"
 #include "render/plan/plan_text.h"
 #include "render/plan_graph.h"
