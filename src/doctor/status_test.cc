@@ -247,7 +247,9 @@ TEST(Pending, is_the_last_word_of_doctor) {
 std::set<std::string> in_status(const Ward& ward, Health severity) {
   engine::Bench bench;
   bench.transport.otherwise = Absent{};
-  for (const auto& [probe, fact] : ward.facts.all()) bench.transport.answers[probe] = fact;
+  for (const auto& [probe, fact] :
+       ward.facts.all())  // The engine asks a central node for the rows of the cluster.
+    bench.transport.answers[{probe.host == kCluster ? "n1" : probe.host, probe.look}] = fact;
   std::set<std::string> texts;
   for (const Finding& finding : read_status(ward.desired, bench.seams, bench.limits).findings)
     if (finding.severity == severity) texts.insert(finding.subject + ": " + finding.evidence);

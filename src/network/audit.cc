@@ -58,7 +58,7 @@ Audit audit(const ovsdb::Tables& tables) {
   }
   std::ranges::stable_sort(result.findings, [](const AuditedCause& one, const AuditedCause& other) {
     if (one.severity != other.severity || one.slug != other.slug)
-      return std::tie(one.severity, one.slug) < std::tie(other.severity, other.slug);
+      return std::tie(other.severity, one.slug) < std::tie(one.severity, other.slug);  // errors first
     return natural_less(one.evidence, other.evidence);
   });
   return result;

@@ -34,8 +34,11 @@ bool drops_or_will_by_default(const Model& live) {
 }
 
 std::string describe_acl(const Row& acl) {
-  return fmt::format("{}, priority {}, {}, {}", acl.text("action"), acl.number("priority").value_or(0),
-                     acl.text("direction"), acl.text("match"));
+  const Rank rank = rank_of(acl);
+  return fmt::format(
+      "{}, {}priority {}, {}{}, {}", acl.text("action"),
+      rank.tier == 0 ? "" : fmt::format("tier {}, ", rank.tier), rank.priority, acl.text("direction"),
+      rank.stage == Stage::from_port_after_lb ? " after load balancing" : "", acl.text("match"));
 }
 
 }  // namespace kiln::network

@@ -99,6 +99,15 @@ TEST_F(FiltersTest, an_unmanaged_allow_opens_only_the_drops_after_it_in_its_stag
   }
 }
 
+TEST_F(FiltersTest, an_unmanaged_stateless_allow_breaks_replies_in_any_stage) {
+  acl("hand", {from_port, 0, 2000}, "allow-stateless");
+  acl("closed", {to_port, 0, 1000}, "drop");
+  EXPECT_EQ(problems(), Texts{}) << "no managed ACL relies on connection tracking";
+  acl("out", {from_port_after_lb, 0, 1002}, "allow-related");
+  EXPECT_EQ(problems(), Texts{"s/closed: an unmanaged ACL on switch s turns off connection tracking, so this "
+                              "ACL can drop replies"});
+}
+
 TEST_F(FiltersTest, a_default_drop_is_a_problem_only_if_the_configuration_does_not_set_it) {
   const TextMap options{{kDefaultDropOption, "true"}};
   acl("ssh", {to_port, 0, 1000}, "allow-related");

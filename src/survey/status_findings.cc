@@ -67,7 +67,7 @@ class StatusFindings {
       warnings.push_back("the configuration is at the newer commit " + status_.newer_commit +
                          ", which is not applied");
     for (std::string& text : warnings)
-      status_.findings.push_back({.evidence = std::move(text), .severity = Health::warn, .slug = "commits"});
+      status_.findings.push_back({.evidence = std::move(text), .severity = Health::warn});
   }
 
  private:

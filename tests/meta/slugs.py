@@ -13,7 +13,7 @@ import sys
 import tempfile
 
 # The arguments of each that may be the slug.
-CALL = re.compile(r"\b(?:(?:error|warning|doubt|missing|problem|bad_value)\(()|refuse\(((?:\s*[\w:]+\s*,)?)|report_twice\((\s*[\w.>-]+\s*,))")
+CALL = re.compile(r"\b(?:(?:(?:fatal_)?error|warning|doubt|missing|problem|bad_value)\(()|refuse\(((?:\s*[\w:]+\s*,)?)|report_twice\((\s*[\w.>-]+\s*,))")
 LITERAL = re.compile(r'"((?:\\.|[^"\\])*)"')
 SLUG = re.compile(r"[a-z0-9]+(?:-[a-z0-9]+)+")
 MEMBER = re.compile(r'\.slug\s*=\s*"([^"]+)"')

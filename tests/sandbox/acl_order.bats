@@ -31,20 +31,31 @@ fails_for_the_drop() {
   run -1 kiln status --sandbox
   shows "an unmanaged ACL on s drops traffic*unhealthy"
   run -2 kiln doctor --sandbox
-  run -1 kiln apply --sandbox --yes
+  run -1 kiln apply --sandbox --auto-approve
 }
 
 @test "an allow after load balancing does not excuse an unmanaged drop before it" {
   with_egress 'tcp = 22' 'allow-dns = "any"'
-  run -0 kiln apply --sandbox --yes
+  run -0 kiln apply --sandbox --auto-approve
   [ "$(ssh_is)" = passes ]
   ovn-nbctl acl-add s from-lport 500 ip drop
   fails_for_the_drop
 }
 
+@test "the security group of one port does not excuse an unmanaged drop for the others" {
+  printf 'ports.c = { security-groups = ["g"] }\n[security-groups.g]\ningress = [{ tcp = 22 }]\n' >> "$file"
+  run -0 kiln apply --sandbox --auto-approve
+  [ "$(ssh_is)" = passes ]
+  ovn-nbctl acl-add s to-lport 500 ip drop
+  fails_for_the_drop
+  sed -i 's/^ports.[ab] = {/& security-groups = ["g"],/' "$file"
+  run -0 kiln apply --sandbox --auto-approve
+  [ "$(ssh_is)" = passes ]
+}
+
 @test "an allow in a later tier does not excuse an unmanaged drop" {
   echo 'acls.ok = { direction = "to-lport", priority = 2000, tier = 1, match = "ip", action = "allow" }' >> "$file"
-  run -0 kiln apply --sandbox --yes
+  run -0 kiln apply --sandbox --auto-approve
   [ "$(ssh_is)" = passes ]
   ovn-nbctl acl-add s to-lport 1000 ip drop
   fails_for_the_drop
@@ -52,15 +63,15 @@ fails_for_the_drop() {
 
 @test "an unmanaged allow fails apply only in the stage of the drop" {
   with_egress 'tcp = 443' 'allow-dns = "any"'
-  run -0 kiln apply --sandbox --yes
+  run -0 kiln apply --sandbox --auto-approve
   ovn-nbctl acl-add s from-lport 2000 ip allow
   [ "$(ssh_is)" = dropped ]
-  run -0 kiln apply --sandbox --yes
+  run -0 kiln apply --sandbox --auto-approve
   run -0 kiln status --sandbox -v
   shows "ACL on s: allow, priority 2000, from-lport"
   ovn-nbctl acl-del s from-lport 2000 ip -- --apply-after-lb acl-add s from-lport 2000 ip allow
   [ "$(ssh_is)" = passes ]
-  run -1 kiln apply --sandbox --yes
+  run -1 kiln apply --sandbox --auto-approve
   shows "allows traffic that this ACL would drop"
 }
 
@@ -71,14 +82,14 @@ acls.out = { direction = "from-lport", priority = 1000, match = "ip", action = "
 TOML
   cp "$file" without.toml
   printf '[global]\noptions = { default_acl_drop = "true" }\n' >> "$file"
-  for command in "apply --yes" "apply --yes" status doctor; do
+  for command in "apply --auto-approve" "apply --yes" status doctor; do
     # shellcheck disable=SC2086 # a command with its option
     run -0 kiln $command --sandbox
   done
   cp without.toml "$file"
   run -1 kiln status --sandbox
   [[ $output != *"ovn-nbctl remove"* ]]
-  run -0 kiln apply --sandbox --yes
+  run -0 kiln apply --sandbox --auto-approve
   ovn-nbctl set NB_Global . options:default_acl_drop=true
   run -1 kiln status --sandbox
   shows "default_acl_drop of NB_Global is true"
@@ -91,7 +102,7 @@ acls.ssh = { direction = "to-lport", priority = 1000, match = "tcp.dst == 22", a
 [safety]
 strict = true
 TOML
-  for command in validate "plan --sandbox" "apply --sandbox --yes"; do
+  for command in validate "plan --sandbox" "apply --sandbox --auto-approve"; do
     # shellcheck disable=SC2086 # a command with its options
     run -0 kiln $command
     shows "kiln.toml:8:*warning*never applies*shadowed-acl*kiln.toml:7:"
@@ -99,7 +110,7 @@ TOML
   done
   [ "$(ssh_is)" = passes ]
   sed -i 's/priority = 1000/priority = 3000/' "$file"
-  run -0 kiln apply --sandbox --yes
+  run -0 kiln apply --sandbox --auto-approve
   [[ $output != *shadowed-acl* ]]
   [ "$(ssh_is)" = dropped ]
 }

@@ -16,10 +16,10 @@ setup() {
 printed_mac() { kiln vif xml "$@" 2> warnings | sed -n 's/.*<mac address="\([^"]*\)".*/\1/p'; }
 
 @test "vif xml prints the MAC address that a renamed port keeps" {
-  run -0 kiln apply --sandbox --yes
+  run -0 kiln apply --sandbox --auto-approve
   mac=$(ovn-nbctl lsp-get-port-security s-a | cut -d' ' -f1)
   sed -i "s|^ports.a = {|ports.z = { moved = \"s/a\", name = \"$uuid\",|" "$file"
-  run -0 kiln apply --sandbox --yes
+  run -0 kiln apply --sandbox --auto-approve
   [ "$(ovn-nbctl lsp-get-port-security "$uuid" | cut -d' ' -f1)" = "$mac" ]
   [ "$(printed_mac s/z --sandbox)" = "$mac" ]
   [ ! -s warnings ]
@@ -34,7 +34,7 @@ printed_mac() { kiln vif xml "$@" 2> warnings | sed -n 's/.*<mac address="\([^"]
 
 @test "vif xml reads [northbound], and warns if that is unreachable" {
   northbound "$OVN_NB_DB" >> "$file"
-  run -0 kiln apply --yes
+  run -0 kiln apply --auto-approve
   mac=$(ovn-nbctl lsp-get-port-security s-a | cut -d' ' -f1)
   sed -i "s|^ports.a = {|& name = \"$uuid\",|" "$file"
   [ "$(printed_mac s/a)" = "$mac" ]
@@ -54,7 +54,7 @@ printed_mac() { kiln vif xml "$@" 2> warnings | sed -n 's/.*<mac address="\([^"]
   printf '[[checks]]\nfrom = "s/a"\nto = "s/b"\ntcp = 22\n' >> "$file"
   run -0 kiln validate
   shows 'kiln.toml:7:*warning*OVN sends both masks*conflicting-netmask'
-  run -0 kiln apply --sandbox --yes
+  run -0 kiln apply --sandbox --auto-approve
   [ "$(ovn-nbctl get DHCP_Options "$(ovn-nbctl dhcp-options-list)" options:mtu)" = '"1300"' ]
   run -0 kiln ports --sandbox --format cloud-init --port s/a
   shows 'mtu: 1300*10.0.1.11/24'

@@ -117,7 +117,9 @@ class AclComparison {
           .warning("shadowed-acl", *acl.row, "match",
                    acl.text() + " never applies, because of " + highest->text())
           .note("this ACL comes first", *highest->row, "match")
-          .advise("give the narrower ACL the higher priority, or delete it");
+          .advise(highest->rank.tier == acl.rank.tier
+                      ? "give the narrower ACL the higher priority, or delete it"
+                      : "move the narrower ACL to the same tier with a higher priority, or delete it");
     return highest != nullptr;
   }
 

@@ -57,7 +57,7 @@ class UnmanagedAcls {
         report_.environment->is_default_drop_meant)
       return;
     report_.problem(
-        "unmanaged-acl", on, kDefaultDropOption,
+        "overridden-row", on, kDefaultDropOption,
         fmt::format("options:{} of NB_Global is true, and {} has ACLs: traffic that no ACL allows is "
                     "dropped",
                     kDefaultDropOption, on.name()),
@@ -66,15 +66,37 @@ class UnmanagedAcls {
                     kDefaultDropOption, or_meant("NB_Global .")));
   }
 
-  /// A drop that follows an allow is the end of a policy.
-  void check_drop(const Row& on, const Row& drop, const AclList& acls) {
-    const auto comes_first = [rank = rank_of(drop)](const Row* acl) {
-      return allows(*acl) && rank_of(*acl).precedes(rank);
-    };
-    if (std::ranges::none_of(acls, comes_first))
+  /// A drop that follows an allow is the end of a policy, but only for the ports that have a policy.
+  void check_drop(const Row& on, const Row& drop, AclList earlier) {
+    std::erase_if(earlier, [rank = rank_of(drop)](const Row* acl) { return !rank_of(*acl).precedes(rank); });
+    const bool has_allow = std::ranges::any_of(earlier, [](const Row* acl) { return allows(*acl); });
+    const Row* port = has_allow ? port_without_policy(on, drop, earlier) : nullptr;
+    if (!has_allow || port != nullptr)
       add(on, drop,
-          fmt::format("an unmanaged ACL on {}{} drops traffic, and no allow rule comes before it",
-                      drop.parent == &on ? "" : "port group ", drop.parent->name()));
+          fmt::format("an unmanaged ACL on {}{} drops traffic, and no allow rule{} comes before it",
+                      drop.parent == &on ? "" : "port group ", drop.parent->name(),
+                      has_allow ? " for port " + port->label() : ""));
+  }
+
+  /// A managed guest port for which `drop` is the first ACL that decides, or null.
+  const Row* port_without_policy(const Row& on, const Row& drop, const AclList& earlier) const {
+    if (spares_managed_ports(drop)) return nullptr;
+    std::set<const Row*> groups;
+    for (const Row* acl : earlier)
+      if (acl->parent != &on && acl->text("match").contains('@' + acl->parent->name()))
+        groups.insert(acl->parent);
+      else if (allows(*acl))
+        return nullptr;
+    std::set<const Row*> covered;
+    for (const Row* group : groups)
+      for (const Row* port : model_.references(*group, "ports")) covered.insert(port);
+    const AclList members = drop.parent == &on ? AclList() : model_.references(*drop.parent, "ports");
+    const std::set<const Row*> reached(members.begin(), members.end());
+    for (const Row& port : model_.children(on, catalog::logical_switch_port()))
+      if (is_configured_row(&port) && port.text("type").empty() && !covered.contains(&port) &&
+          (drop.parent == &on || reached.contains(&port)))
+        return &port;
+    return nullptr;
   }
 
   void check_allow(const Row& on, const Row& allow, const AclList& acls) {
@@ -82,18 +104,34 @@ class UnmanagedAcls {
       return drops(*acl) && may_override(allow, *acl) && acl->spec() != nullptr;
     });
     const bool is_default = overridden == acls.end();
-    if ((is_default && !drops_by_default(model_)) || spares_managed_ports(allow)) return;
+    if (spares_managed_ports(allow)) return;
+    if (is_default && !drops_by_default(model_)) return check_tracking(allow, acls);
     opening_.insert(allow.uuid);
     add(is_default ? on : **overridden, allow,
         fmt::format("an unmanaged ACL on {} {} allows traffic that {} would drop", allow.parent->kind->one,
                     allow.parent->name(), is_default ? "options:default_acl_drop" : "this ACL"));
   }
 
+  /// `allow-stateless` acts before all stages, so the reply to its traffic is not known as one.
+  void check_tracking(const Row& allow, const AclList& acls) {
+    if (allow.text("action") != "allow-stateless") return;
+    const auto closing =
+        std::ranges::find_if(acls, [&](const Row* acl) { return drops(*acl) && acl->spec() != nullptr; });
+    const auto tracks = [](const Row* acl) {
+      return acl->spec() != nullptr && acl->text("action") == "allow-related";
+    };
+    if (closing == acls.end() || std::ranges::none_of(acls, tracks)) return;
+    opening_.insert(allow.uuid);
+    add(**closing, allow,
+        fmt::format("an unmanaged ACL on {} {} turns off connection tracking, so this ACL can drop replies",
+                    allow.parent->kind->one, allow.parent->name()));
+  }
+
   void add(const Row& harmed, const Row& acl, const std::string& effect) {
     constexpr std::size_t kLongestText = 160;
     const std::string text = describe_acl(acl);
     report_
-        .problem("unmanaged-acl", harmed, acl.uuid.text(),
+        .problem("overridden-row", harmed, acl.uuid.text(),
                  fmt::format("{}: {}{}", effect, utf8_prefix(text, kLongestText),
                              text.size() > kLongestText ? "..." : ""),
                  fmt::format("run `ovn-nbctl remove {} acls {}`{}", acl.parent->record(), acl.uuid.text(),

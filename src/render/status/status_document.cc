@@ -116,9 +116,10 @@ Document status_document(const survey::Status& status, bool all, const std::vect
 }
 
 std::string status_text(const survey::Status& status, const Style& style, bool verbose) {
-  const std::string text = !verbose && is_large_fleet(status.nodes.size())
-                               ? status_summary(status, style)
-                               : draw_text(status_document(status, verbose), style) + '\n';
+  const std::string text =
+      !verbose && is_large_fleet(status.nodes.size())
+          ? status_summary(status, style)
+          : draw_text(status_document(status, verbose), style) + (status.nobody_answers() ? "" : "\n");
   const Tone tone = !status.healthy() ? Tone::bad : status.findings.empty() ? Tone::good : Tone::warn;
   return text + style.paint(tone, status.cluster + ": " + status_verdict(status)) +
          (status.nobody_answers() ? "\n" : "; sent no packets (`kiln doctor` does)\n");
