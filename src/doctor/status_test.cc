@@ -247,9 +247,7 @@ TEST(Pending, is_the_last_word_of_doctor) {
 std::set<std::string> in_status(const Ward& ward, Health severity) {
   engine::Bench bench;
   bench.transport.otherwise = Absent{};
-  for (const auto& [probe, fact] :
-       ward.facts.all())  // The engine asks a central node for the rows of the cluster.
-    bench.transport.answers[{probe.host == kCluster ? "n1" : probe.host, probe.look}] = fact;
+  for (const auto& [probe, fact] : ward.facts.all()) bench.transport.answers[probe] = fact;
   std::set<std::string> texts;
   for (const Finding& finding : read_status(ward.desired, bench.seams, bench.limits).findings)
     if (finding.severity == severity) texts.insert(finding.subject + ": " + finding.evidence);
@@ -270,13 +268,13 @@ TEST(Status, fails_where_doctor_fails_and_only_warns_where_doctor_warns) {
   EXPECT_TRUE(expected.insert(twice).second);
   EXPECT_EQ(in_status(ward, Health::fail), expected);
 
-  // During a migration, both chassis are requested.
-  ward.edit_rows(kCluster, Database::northbound, "Logical_Switch_Port", [](ovsdb::Table& rows) {
-    rows[numbered(1)]["options"] = ovsdb::Value::string_map({{"requested-chassis", "n1,n2"}});
-  });
+  ward = Ward();
+  ward.see("n2", FileLook{"/etc/default/openvswitch-switch"},
+           FileSeen{.content = "OVS_CTL_OPTS=--delete-bridges\n", .owner = {}, .group = {}});
   EXPECT_EQ(in_status(ward, Health::fail), before);
-  EXPECT_TRUE(std::ranges::any_of(in_status(ward, Health::warn),
-                                  [](const std::string& text) { return text.starts_with("port p-n1: "); }));
+  EXPECT_TRUE(std::ranges::any_of(in_status(ward, Health::warn), [](const std::string& text) {
+    return text.contains("has --delete-bridges");
+  }));
 }
 
 }  // namespace

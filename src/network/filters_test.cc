@@ -85,6 +85,14 @@ TEST_F(FiltersTest, an_allow_excuses_an_unmanaged_drop_only_from_an_earlier_or_t
   EXPECT_EQ(problems(), Texts{});
 }
 
+TEST_F(FiltersTest, a_pass_excuses_an_unmanaged_drop_only_in_its_own_tier) {
+  acl("next", {to_port, 0, 2000}, "pass");
+  acl("hand", {to_port, 0, 1000}, "drop");
+  EXPECT_EQ(problems(), Texts{});
+  acl("hand", {to_port, 1, 1000}, "drop");
+  EXPECT_EQ(problems(), blocked_);
+}
+
 TEST_F(FiltersTest, an_unmanaged_allow_opens_only_the_drops_after_it_in_its_stage) {
   const Texts opened{"s/closed: an unmanaged ACL on switch s allows traffic that this ACL would drop"};
   acl("closed", {from_port_after_lb, 1, 1000}, "drop");

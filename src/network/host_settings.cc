@@ -257,7 +257,6 @@ void SwitchHosts::add_resolvers(const Row& port, HostSettings& settings) {
 HostSettings SwitchHosts::settings_of(const Row& port) {
   HostSettings settings;
   settings.mtu = link_mtu(port);
-  if (!settings.mtu) settings.mtu = advertised_.mtu;
   if (!settings.mtu && model_->localnets_of(*on_).empty()) settings.mtu = kOverlayMtu;
   settings.addresses = static_addresses(port, settings.mtu.value_or(kEthernetMtu));
   add_routes(port, settings);

@@ -70,6 +70,12 @@ TEST_P(HostSettingsTest, static_and_learned_settings_have_one_mtu_and_one_prefix
   EXPECT_EQ(learned_.at(1).mtu, 1300) << "an advertisement cannot raise the MTU of the interface";
 }
 
+TEST_P(HostSettingsTest, an_advertised_mtu_does_not_raise_that_of_the_overlay) {
+  advertise({{"mtu", "1500"}});
+  read();
+  EXPECT_EQ(settings_.mtu, kOverlayMtu);
+}
+
 TEST_P(HostSettingsTest, an_advertised_mtu_limits_only_ipv6) {
   offer({{"mtu", "1400"}});
   advertise({{"mtu", "1280"}});

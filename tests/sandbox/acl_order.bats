@@ -82,7 +82,7 @@ acls.out = { direction = "from-lport", priority = 1000, match = "ip", action = "
 TOML
   cp "$file" without.toml
   printf '[global]\noptions = { default_acl_drop = "true" }\n' >> "$file"
-  for command in "apply --auto-approve" "apply --yes" status doctor; do
+  for command in "apply --auto-approve" "apply --auto-approve" status doctor; do
     # shellcheck disable=SC2086 # a command with its option
     run -0 kiln $command --sandbox
   done

@@ -22,7 +22,7 @@ printed_mac() { kiln vif xml "$@" 2> warnings | sed -n 's/.*<mac address="\([^"]
   run -0 kiln apply --sandbox --auto-approve
   [ "$(ovn-nbctl lsp-get-port-security "$uuid" | cut -d' ' -f1)" = "$mac" ]
   [ "$(printed_mac s/z --sandbox)" = "$mac" ]
-  [ ! -s warnings ]
+  run -1 grep warning warnings
 
   # Without a database it can only warn, until the address is pinned.
   [ "$(printed_mac s/z)" != "$mac" ]

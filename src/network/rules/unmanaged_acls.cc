@@ -29,6 +29,11 @@ bool is_suspect(const Row& acl) {
   return !is_configured_row(&acl) && !acl.is_meant() && (holder == nullptr || !holder->flag("exclusive"));
 }
 
+/// For an ACL that comes before the drop. A `pass` skips only the rest of its tier.
+bool exempts_from(const Row& acl, const Row& drop) {
+  return allows(acl) || (acl.text("action") == "pass" && rank_of(acl).tier == rank_of(drop).tier);
+}
+
 class UnmanagedAcls {
  public:
   explicit UnmanagedAcls(Report& report) : report_(report), model_(report.model) {}
@@ -69,7 +74,8 @@ class UnmanagedAcls {
   /// A drop that follows an allow is the end of a policy, but only for the ports that have a policy.
   void check_drop(const Row& on, const Row& drop, AclList earlier) {
     std::erase_if(earlier, [rank = rank_of(drop)](const Row* acl) { return !rank_of(*acl).precedes(rank); });
-    const bool has_allow = std::ranges::any_of(earlier, [](const Row* acl) { return allows(*acl); });
+    const bool has_allow =
+        std::ranges::any_of(earlier, [&](const Row* acl) { return exempts_from(*acl, drop); });
     const Row* port = has_allow ? port_without_policy(on, drop, earlier) : nullptr;
     if (!has_allow || port != nullptr)
       add(on, drop,
@@ -85,7 +91,7 @@ class UnmanagedAcls {
     for (const Row* acl : earlier)
       if (acl->parent != &on && acl->text("match").contains('@' + acl->parent->name()))
         groups.insert(acl->parent);
-      else if (allows(*acl))
+      else if (exempts_from(*acl, drop))
         return nullptr;
     std::set<const Row*> covered;
     for (const Row* group : groups)
