@@ -127,7 +127,7 @@ class EarlierFindings {
 
 /// A new conflict with another manager's row harms that manager's guests, so it stops the plan.
 Diag as_conflict(const RowFinding& finding, bool is_new) {
-  Diag diag = finding.diag();
+  Diag diag = finding.diag_with_notes();
   if (!diag.span.known() && !diag.notes.empty()) {
     diag.span = diag.notes.front().span;
     diag.notes.clear();

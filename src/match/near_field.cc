@@ -84,7 +84,7 @@ bool is_internal(std::string_view name) {
 
 /// Returns the text that the user probably meant, or an empty string.
 std::string intended_field(std::string_view written) {
-  const std::string name = lower_case(written);
+  std::string name = lower_case(written);
   if (find_field(name)) return name;
   if (kOtherNames.contains(name)) return translated(kOtherNames, name);
   std::string dotted = name;

@@ -51,7 +51,7 @@ Audit audit(const ovsdb::Tables& tables) {
   for (const RowFinding& finding : report.findings) {
     const auto [cause, is_new] =
         causes.try_emplace({finding.severity, finding.slug, cause_of(finding)}, result.findings.size());
-    if (is_new) result.findings.push_back({finding, {}});
+    if (is_new) result.findings.push_back({static_cast<const Finding&>(finding), {}});
     for (const Row* row : {finding.row, finding.other})
       if (row != nullptr && listed.emplace(cause->second, row->uuid).second)
         result.findings[cause->second].rows.push_back(audited(*row));

@@ -27,10 +27,10 @@ RowFinding& RowFinding::about(std::string text) {
   return *this;
 }
 
-Diag RowFinding::diag() const {
-  Diag diag = Finding::diag();
-  diag.notes = notes;
-  return diag;
+Diag RowFinding::diag_with_notes() const {
+  Diag whole = diag();
+  whole.notes = notes;
+  return whole;
 }
 
 RowFinding& Report::error(std::string slug, const Row& row, std::string key, std::string message) {

@@ -44,7 +44,7 @@ struct RowFinding : Finding {
 
   RowFinding& unhealthy(std::string what, std::string how = {});
   RowFinding& about(std::string text);
-  Diag diag() const;
+  Diag diag_with_notes() const;
 };
 
 struct Chassis {

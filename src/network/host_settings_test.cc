@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include "network/rows_for_test.h"
 #include "network/rules.h"
 

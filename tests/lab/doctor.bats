@@ -239,7 +239,7 @@ PY
   only disk
   # Whoever asks is told: not one says that all is well.
   run -1 kiln status "$file"
-  shows "disk/n2 on n2: * MiB are free in /var/lib/ovn"
+  shows "disk/n2 on n2: * MiB are free for its databases"
   run kiln plan "$file" --detailed-exitcode
   shows "UNHEALTHY"
   whole
@@ -261,7 +261,7 @@ PY
 
 @test "a database without a leader" {
   for node in n2 n3; do on "$node" systemctl stop ovn-ovsdb-server-nb; done
-  eventually 120 found quorum FAIL n1 "its member of OVN_Northbound"
+  eventually 120 found quorum FAIL n1 "this member sees no leader of OVN_Northbound"
   # For about an election timer the server still says that it is connected.
   eventually 120 found inactivity-probes UNKNOWN OVN_Northbound ""
   also_found units FAIL n2 "ovn-ovsdb-server-nb.service is inactive"

@@ -47,7 +47,7 @@ pipeline() (cd runner && PATH=${KILN%/*}:$PATH XDG_STATE_HOME=$PWD/state "$root/
 @test "pages and pictures, as a browser and graphviz show them" {
   kiln plan --format=html > plan.html
   kiln report > report.html
-  for page in plan report; do for text in '>+ router r1<' '>~ n2<' '>n1<' 'leader of OVN_Northbound' 'geneve tunnels' 'days left'; do
+  for page in plan report; do for text in '>+ router r1<' '>~ n2<' '>n1<' 'leader of OVN_Northbound' 'geneve tunnels' 'expires in'; do
     grep -qF "$text" "$page.html"
   done; done
   "$root/tests/lab/browse.py" "$root/build/screenshots" plan.html report.html

@@ -16,14 +16,14 @@ with_egress() { # RULE [KEY]
   printf '[security-groups.g]\negress = [{ %s }]\n%s\n' "$1" "${2:-}" >> "$file"
 }
 
-# Prints "passes" or "dropped" for SSH from a to b.
+# ssh_is [FROM TO]: prints "passes" or "dropped" for SSH between two ports, by default from a to b.
 ssh_is() {
-  local a b
-  a=$(ovn-nbctl lsp-get-addresses s-a) b=$(ovn-nbctl lsp-get-addresses s-b)
+  local from=s-${1:-a} to=s-${2:-b} a b
+  a=$(ovn-nbctl lsp-get-addresses "$from") b=$(ovn-nbctl lsp-get-addresses "$to")
   ovn-nbctl --wait=sb sync
-  ovn-trace --minimal --ct=new --ct=new --ct=new s "inport == \"s-a\" && eth.src == ${a% *} && eth.dst == ${b% *} &&
+  ovn-trace --minimal --ct=new --ct=new --ct=new s "inport == \"$from\" && eth.src == ${a% *} && eth.dst == ${b% *} &&
     ip4.src == ${a#* } && ip4.dst == ${b#* } && ip.ttl == 64 && tcp.dst == 22" > trace
-  if grep -q 'output("s-b")' trace; then echo passes; else echo dropped; fi
+  if grep -q "output(\"$to\")" trace; then echo passes; else echo dropped; fi
 }
 
 fails_for_the_drop() {
@@ -51,6 +51,28 @@ fails_for_the_drop() {
   sed -i 's/^ports.[ab] = {/& security-groups = ["g"],/' "$file"
   run -0 kiln apply --sandbox --auto-approve
   [ "$(ssh_is)" = passes ]
+}
+
+@test "status is unhealthy exactly if an unmanaged drop stops a connection, wherever the drop stands" {
+  with_egress 'tcp = 22' 'ingress = [{ tcp = 22 }]'
+  run -0 kiln apply --sandbox --auto-approve
+  ovn-nbctl lsp-add s theirs -- pg-add theirs theirs
+  [ "$(ssh_is a b) $(ssh_is b a)" = "passes passes" ]
+  for members in "a" "a b"; do
+    [ "$members" = a ] || sed -i 's/^ports.b = {/& security-groups = ["g"],/' "$file"
+    run -0 kiln apply --sandbox --auto-approve
+    for holder in s g theirs; do
+      for place in "0 from-lport 500" "0 to-lport 500" "1 to-lport 3000" "0 to-lport 3000" "0 from-lport 500 --apply-after-lb"; do
+        read -r tier direction priority option <<< "$place"
+        ovn-nbctl --tier="$tier" ${option:+"$option"} acl-add "$holder" "$direction" "$priority" ip drop
+        expected=1
+        [ "$(ssh_is a b) $(ssh_is b a)" != "passes passes" ] || expected=0
+        echo "group of $members; drop on $holder: $place"
+        run "-$expected" kiln status --sandbox
+        ovn-nbctl --tier="$tier" acl-del "$holder" "$direction" "$priority" ip
+      done
+    done
+  done
 }
 
 @test "an allow in a later tier does not excuse an unmanaged drop" {

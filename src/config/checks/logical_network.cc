@@ -71,7 +71,7 @@ void check_rows(void (*rules)(network::Report&), Desired& desired, const SourceT
   StringPlaces places(sources);
   for (const network::RowFinding& finding : report.findings) {
     const network::Row& row = *finding.row;
-    Diag diag = finding.diag();
+    Diag diag = finding.diag_with_notes();
     if (finding.range)
       diag.span = places.part_of(diag.span, row.text("match"), finding.range->begin, finding.range->end);
     if (finding.is_doubt) diag.severity = desired.safety.severity_of_doubts();

@@ -72,7 +72,8 @@ class AclComparison {
       std::vector<const ParsedAcl*> others = index_[{acl.rank.stage, "", *switches_of(acl).begin()}];
       for (const std::string& port : ports_in(acl.match))
         std::ranges::copy(index_[{acl.rank.stage, port, nullptr}], std::back_inserter(others));
-      if (!is_audit_ && (comparisons_ += others.size()) > kMostComparisons) return;
+      comparisons_ += others.size();
+      if (!is_audit_ && comparisons_ > kMostComparisons) return;
       // Only an audit also lists the ACLs that are merely redundant.
       if (!is_audit_)
         std::erase_if(others, [&](const ParsedAcl* other) { return other->drops == acl.drops; });

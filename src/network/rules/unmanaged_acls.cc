@@ -34,6 +34,11 @@ bool exempts_from(const Row& acl, const Row& drop) {
   return allows(acl) || (acl.text("action") == "pass" && rank_of(acl).tier == rank_of(drop).tier);
 }
 
+/// True for the ACL of a port group whose match names that group.
+bool names_its_group(const Row& acl) {
+  return acl.parent->kind == &catalog::port_group() && acl.text("match").contains('@' + acl.parent->name());
+}
+
 class UnmanagedAcls {
  public:
   explicit UnmanagedAcls(Report& report) : report_(report), model_(report.model) {}
@@ -89,18 +94,19 @@ class UnmanagedAcls {
     if (spares_managed_ports(drop)) return nullptr;
     std::set<const Row*> groups;
     for (const Row* acl : earlier)
-      if (acl->parent != &on && acl->text("match").contains('@' + acl->parent->name()))
+      if (names_its_group(*acl))
         groups.insert(acl->parent);
       else if (exempts_from(*acl, drop))
         return nullptr;
     std::set<const Row*> covered;
     for (const Row* group : groups)
       for (const Row* port : model_.references(*group, "ports")) covered.insert(port);
-    const AclList members = drop.parent == &on ? AclList() : model_.references(*drop.parent, "ports");
+    const bool is_for_group = names_its_group(drop);
+    const AclList members = is_for_group ? model_.references(*drop.parent, "ports") : AclList();
     const std::set<const Row*> reached(members.begin(), members.end());
     for (const Row& port : model_.children(on, catalog::logical_switch_port()))
       if (is_configured_row(&port) && port.text("type").empty() && !covered.contains(&port) &&
-          (drop.parent == &on || reached.contains(&port)))
+          (!is_for_group || reached.contains(&port)))
         return &port;
     return nullptr;
   }
@@ -146,7 +152,8 @@ class UnmanagedAcls {
   }
 
   bool reaches_managed_port(const Row& acl, const Row& on) {
-    if (acl.parent == &on) return true;
+    // A match that compares nothing, such as `ip`, applies to every port of the switch.
+    if (acl.parent == &on || !acl.text("match").contains('=')) return true;
     const auto [switches, is_new] = with_managed_member_.try_emplace(acl.parent);
     for (const Row* port : is_new ? model_.references(*acl.parent, "ports") : AclList())
       if (is_configured_row(port)) switches->second.insert(port->parent);

@@ -144,7 +144,7 @@ class PlanBuilder {
 
   [[nodiscard]] std::string no_changes() const {
     const bool healthy = plan_.troubles.empty();
-    const std::string sentence =
+    std::string sentence =
         fmt::format("no changes: {} {}, {}{}", count_of(plan_.unchanged, "resource is", "resources are"),
                     healthy ? "up to date" : "as configured", answers_text(answers_),
                     healthy ? "" : "; UNHEALTHY: see the problems above");
