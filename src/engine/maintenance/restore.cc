@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "engine/carry_out.h"
 #include "engine/maintenance/maintenance.h"
+#include "engine/safety/safeguards.h"
 #include "engine/safety/turn.h"
 
 namespace kiln::engine {
