@@ -75,6 +75,39 @@ fails_for_the_drop() {
   done
 }
 
+@test "status agrees with the packet on policies that name ports, groups and addresses" {
+  run -0 kiln apply --sandbox --auto-approve
+  ovn-nbctl lsp-add s theirs -- pg-add theirs theirs -- pg-add web s-a
+  while IFS='|' read -r expected holder match action drop_holder drop; do
+    ovn-nbctl acl-add "$holder" to-lport 1001 "$match" "$action" -- acl-add "$drop_holder" to-lport 1000 "$drop" drop
+    echo "$action $match on $holder, then drop $drop on $drop_holder"
+    if [ "$expected" = 0 ]; then [ "$(ssh_is a b) $(ssh_is b a)" = "passes passes" ]; else [ "$(ssh_is a b)" = dropped ]; fi
+    run "-$expected" kiln status --sandbox
+    ovn-nbctl acl-del "$holder" -- acl-del "$drop_holder"
+  done << 'CASES'
+0|web|outport == @web && tcp.dst == 22|allow-related|s|outport == @web && ip
+0|web|outport == @web && tcp.dst == 22|allow-related|s|outport == "s-a"
+0|web|outport == @web && tcp.dst == 22|allow-related|web|ip4.dst == $web_ip4
+0|web|outport == @web && tcp.dst == 22|allow-related|s|tcp.dst == 23
+0|theirs|ip4.src == 10.0.0.0/8|allow-related|theirs|ip
+1|web|outport == @web && tcp.dst == 22|allow-related|s|ip
+1|s|outport == @theirs && ip|pass|s|ip
+1|theirs|arp|allow|s|ip
+1|theirs|outport == @theirs|allow|theirs|ip4.src == 0.0.0.0/0
+CASES
+}
+
+@test "a drop that reaches only the router's port is reported" {
+  sed -i 's/^ports.[ab] = {/& security-groups = ["g"],/; s/^subnet.*/&\nrouter = "r"/' "$file"
+  printf '[routers.r]\n[security-groups.g]\ningress = [{ tcp = 22 }]\n' >> "$file"
+  run -0 kiln apply --sandbox --auto-approve
+  ovn-nbctl acl-add s from-lport 1000 'inport == "s-a" && udp.dst == 4789' allow-stateless
+  run -0 kiln status --sandbox
+  ovn-nbctl acl-add s to-lport 500 ip drop
+  run -1 kiln status --sandbox
+  shows "no allow rule for port s/to.r.s comes before it"
+}
+
 @test "an allow in a later tier does not excuse an unmanaged drop" {
   echo 'acls.ok = { direction = "to-lport", priority = 2000, tier = 1, match = "ip", action = "allow" }' >> "$file"
   run -0 kiln apply --sandbox --auto-approve

@@ -1,18 +1,19 @@
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "base/visible_text.h"
-#include "match/expression.h"
-#include "match/parse.h"
 #include "network/filters.h"
 #include "network/rules.h"
+#include "network/rules/acl_scope.h"
 
 // Unmanaged ACLs that block a managed port, or that open what a managed ACL drops. The ACLs of a port group
 // apply to every switch on which the group has a port; only their matches restrict them to the group. Apart
-// from that restriction, matches are not compared.
+// from their scopes, matches are not compared.
 
 namespace kiln::network {
 namespace {
@@ -34,21 +35,15 @@ bool exempts_from(const Row& acl, const Row& drop) {
   return allows(acl) || (acl.text("action") == "pass" && rank_of(acl).tier == rank_of(drop).tier);
 }
 
-/// True for the ACL of a port group whose match names that group.
-bool names_its_group(const Row& acl) {
-  return acl.parent->kind == &catalog::port_group() && acl.text("match").contains('@' + acl.parent->name());
-}
-
 class UnmanagedAcls {
  public:
   explicit UnmanagedAcls(Report& report) : report_(report), model_(report.model) {}
 
   void check_switch(const Row& on, const AclList& acls) {
-    AclList of_managed_ports = acls;
-    std::erase_if(of_managed_ports, [&](const Row* acl) { return !reaches_managed_port(*acl, on); });
-    if (drops_by_default(model_) && !of_managed_ports.empty()) check_default_drop(on);
-    for (const Row* acl : of_managed_ports)
-      if (is_suspect(*acl) && drops(*acl)) check_drop(on, *acl, of_managed_ports);
+    const auto is_near = [&](const Row* acl) { return reaches_managed_port(*acl, on); };
+    if (drops_by_default(model_) && std::ranges::any_of(acls, is_near)) check_default_drop(on);
+    for (const Row* acl : acls)
+      if (is_suspect(*acl) && drops(*acl)) check_drop(on, *acl, acls);
     for (const Row* acl : acls)
       if (is_suspect(*acl) && !drops(*acl) && !opening_.contains(acl->uuid)) check_allow(on, *acl, acls);
   }
@@ -76,12 +71,21 @@ class UnmanagedAcls {
                     kDefaultDropOption, or_meant("NB_Global .")));
   }
 
-  /// A drop that follows an allow is the end of a policy, but only for the ports that have a policy.
-  void check_drop(const Row& on, const Row& drop, AclList earlier) {
-    std::erase_if(earlier, [rank = rank_of(drop)](const Row* acl) { return !rank_of(*acl).precedes(rank); });
-    const bool has_allow =
-        std::ranges::any_of(earlier, [&](const Row* acl) { return exempts_from(*acl, drop); });
-    const Row* port = has_allow ? port_without_policy(on, drop, earlier) : nullptr;
+  /// A drop that follows an allow is the end of a policy, unless it cuts off a port that has no policy.
+  void check_drop(const Row& on, const Row& drop, const AclList& acls) {
+    const AclScope scope = scope_of(model_, drop);
+    if (!reaches_managed_port(drop, on) && (!scope.is_blanket || scope.named)) return;
+    const auto is_earlier = [&, rank = rank_of(drop)](const Row* acl) {
+      return rank_of(*acl).precedes(rank) && (acl->parent == drop.parent || reaches_managed_port(*acl, on));
+    };
+    const bool has_allow = std::ranges::any_of(
+        acls, [&](const Row* acl) { return exempts_from(*acl, drop) && is_earlier(acl); });
+    const Row* port = nullptr;
+    if (has_allow && scope.is_blanket) {
+      AclList earlier;
+      std::ranges::copy_if(acls, std::back_inserter(earlier), is_earlier);
+      port = port_without_policy(on, drop, scope, earlier);
+    }
     if (!has_allow || port != nullptr)
       add(on, drop,
           fmt::format("an unmanaged ACL on {}{} drops traffic, and no allow rule{} comes before it",
@@ -89,24 +93,19 @@ class UnmanagedAcls {
                       has_allow ? " for port " + port->label() : ""));
   }
 
-  /// A managed guest port for which `drop` is the first ACL that decides, or null.
-  const Row* port_without_policy(const Row& on, const Row& drop, const AclList& earlier) const {
-    if (spares_managed_ports(drop)) return nullptr;
-    std::set<const Row*> groups;
+  /// A managed port in the scope of `drop` that no earlier ACL names or exempts, or null.
+  const Row* port_without_policy(const Row& on, const Row& drop, const AclScope& scope,
+                                 const AclList& earlier) const {
+    std::set<const Row*> named;
     for (const Row* acl : earlier)
-      if (names_its_group(*acl))
-        groups.insert(acl->parent);
+      if (const auto own = scope_of(model_, *acl).named)
+        named.insert(own->begin(), own->end());
       else if (exempts_from(*acl, drop))
         return nullptr;
-    std::set<const Row*> covered;
-    for (const Row* group : groups)
-      for (const Row* port : model_.references(*group, "ports")) covered.insert(port);
-    const bool is_for_group = names_its_group(drop);
-    const AclList members = is_for_group ? model_.references(*drop.parent, "ports") : AclList();
-    const std::set<const Row*> reached(members.begin(), members.end());
+    const std::set<const Row*> covered = ports_among(model_, named);
+    const std::set<const Row*> reached = ports_among(model_, scope.named.value_or(std::set<const Row*>()));
     for (const Row& port : model_.children(on, catalog::logical_switch_port()))
-      if (is_configured_row(&port) && port.text("type").empty() && !covered.contains(&port) &&
-          (!is_for_group || reached.contains(&port)))
+      if (is_configured_row(&port) && !covered.contains(&port) && (!scope.named || reached.contains(&port)))
         return &port;
     return nullptr;
   }
@@ -116,8 +115,8 @@ class UnmanagedAcls {
       return drops(*acl) && may_override(allow, *acl) && acl->spec() != nullptr;
     });
     const bool is_default = overridden == acls.end();
-    if (spares_managed_ports(allow)) return;
     if (is_default && !drops_by_default(model_)) return check_tracking(allow, acls);
+    if (spares_managed_ports(allow)) return;
     opening_.insert(allow.uuid);
     add(is_default ? on : **overridden, allow,
         fmt::format("an unmanaged ACL on {} {} allows traffic that {} would drop", allow.parent->kind->one,
@@ -127,6 +126,7 @@ class UnmanagedAcls {
   /// `allow-stateless` acts before all stages, so the reply to its traffic is not known as one.
   void check_tracking(const Row& allow, const AclList& acls) {
     if (allow.text("action") != "allow-stateless") return;
+    if (const AclScope scope = scope_of(model_, allow); !scope.is_blanket || scope.named) return;
     const auto closing =
         std::ranges::find_if(acls, [&](const Row* acl) { return drops(*acl) && acl->spec() != nullptr; });
     const auto tracks = [](const Row* acl) {
@@ -152,8 +152,7 @@ class UnmanagedAcls {
   }
 
   bool reaches_managed_port(const Row& acl, const Row& on) {
-    // A match that compares nothing, such as `ip`, applies to every port of the switch.
-    if (acl.parent == &on || !acl.text("match").contains('=')) return true;
+    if (acl.parent == &on) return true;
     const auto [switches, is_new] = with_managed_member_.try_emplace(acl.parent);
     for (const Row* port : is_new ? model_.references(*acl.parent, "ports") : AclList())
       if (is_configured_row(port)) switches->second.insert(port->parent);
@@ -161,33 +160,8 @@ class UnmanagedAcls {
   }
 
   bool spares_managed_ports(const Row& acl) const {
-    const match::Parsed parsed = match::parse(acl.text("match"));
-    return parsed.expression &&
-           selects_only_unmanaged(*parsed.expression,
-                                  rank_of(acl).stage == Stage::to_port ? "outport" : "inport");
-  }
-
-  bool selects_only_unmanaged(const match::Expression& expression, const std::string& field) const {
-    const auto recurse = [&](const match::Expression& operand) {
-      return selects_only_unmanaged(operand, field);
-    };
-    if (expression.kind == match::Expression::Kind::all)
-      return std::ranges::any_of(expression.operands, recurse);
-    if (expression.kind == match::Expression::Kind::any)
-      return std::ranges::all_of(expression.operands, recurse);
-    const match::Comparison& test = expression.comparison;
-    return expression.kind == match::Expression::Kind::comparison && test.field == field &&
-           test.op == match::Operator::equal &&
-           std::ranges::all_of(test.constants, [&](const match::Constant& one) { return is_unmanaged(one); });
-  }
-
-  bool is_unmanaged(const match::Constant& ports) const {
-    const bool is_port = ports.kind == match::Constant::Kind::string;
-    if (!is_port && ports.kind != match::Constant::Kind::port_group) return false;
-    const Row* row =
-        model_.named(is_port ? catalog::logical_switch_port() : catalog::port_group(), ports.name);
-    if (is_port) return row != nullptr && !is_configured_row(row);
-    return row == nullptr || std::ranges::none_of(model_.references(*row, "ports"), is_configured_row);
+    const auto named = scope_of(model_, acl).named;
+    return named && std::ranges::none_of(ports_among(model_, *named), is_configured_row);
   }
 
   Report& report_;
