@@ -22,10 +22,6 @@ using resources::encaps_look;
 
 constexpr std::int64_t kFollowWithinMs = 60000;
 
-std::string text_of(const ovsdb::Row& row, const std::string& name) {
-  return column(row, name).as_string().value_or("");
-}
-
 /// Says why, if the southbound cannot be read.
 const RowsSeen* registered(const Patient& patient, Examination& found) {
   note_unknown(patient, kCluster, survey::registered_look(), found);
@@ -38,12 +34,12 @@ std::string in_the_way_of(const Patient& patient, const ovsdb::Row& chassis) {
   for (const NodeSpec* node : patient.desired().nodes_in_file_order()) {
     if (!patient.placement().has(node->name, "chassis")) continue;
     const auto* host = patient.facts().seen<HostSeen>(node->name, HostLook{});
-    if (text_of(chassis, "hostname") == (host ? host->hostname : node->name))
+    if (text_in(chassis, "hostname") == (host ? host->hostname : node->name))
       return node->name + "'s host name";
     const std::vector<std::string> own = node->encap_ips();
     for (const Uuid& uuid : column(chassis, "encaps").as_uuids()) {
       if (!encaps || !encaps->rows().contains(uuid)) continue;
-      const std::string ip = normal_words(text_of(encaps->rows().at(uuid), "ip"));
+      const std::string ip = normal_words(text_in(encaps->rows().at(uuid), "ip"));
       if (std::ranges::find(own, ip) != own.end()) return node->name + "'s encap address " + ip;
     }
   }
@@ -63,7 +59,7 @@ void judge_stranger(const Patient& patient, const std::string& name, const ovsdb
                "run `kiln apply` to remove it");
     return;
   }
-  const std::string host = text_of(row, "hostname");
+  const std::string host = text_in(row, "hostname");
   const std::string evidence = fmt::format("its row in OVN_Southbound matches no node in the configuration{}",
                                            host.empty() ? "" : " (host name " + host + ")");
   const std::string mend = "if the chassis is permanently gone, run `ovn-sbctl chassis-del " + name +
@@ -156,7 +152,7 @@ void judge_duplicate_chassis(const Patient& patient, Examination& found) {
   }
   std::map<std::string, std::set<std::string>> by_host;
   for (const auto& [name, uuid] : rows->names())
-    if (const std::string host = text_of(rows->rows().at(uuid), "hostname");
+    if (const std::string host = text_in(rows->rows().at(uuid), "hostname");
         !host.empty() && !survey::is_remote_chassis(rows->rows().at(uuid)))
       by_host[host].insert(name);
   for (const auto& [host, names] : by_host)
@@ -170,7 +166,7 @@ void judge_duplicate_chassis(const Patient& patient, Examination& found) {
   note_unknown(patient, kCluster, encaps_look(), found);
   if (const auto* encaps = patient.facts().seen<RowsSeen>(kCluster, encaps_look()))
     for (const auto& [uuid, row] : encaps->rows())
-      by_ip[normal_words(text_of(row, "ip"))].insert(text_of(row, "chassis_name"));
+      by_ip[normal_words(text_in(row, "ip"))].insert(text_in(row, "chassis_name"));
   for (const auto& [ip, names] : by_ip)
     if (names.size() > 1)
       found.fail("chassis " + fmt::format("{}", fmt::join(names, ", ")),

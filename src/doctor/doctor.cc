@@ -25,6 +25,7 @@
 #include "planner/planner.h"
 #include "resources/central/trace.h"
 #include "resources/host/mark.h"
+#include "resources/nb/rows.h"
 #include "resources/relay/relay.h"
 #include "resources/resources.h"
 #include "survey/status_parts.h"
@@ -340,7 +341,7 @@ void judge_works(const Patient& patient, Examination& found) {
       "bridge ports and network interfaces exist, ovn-controller is connected, one ovn-northd is active";
   if (patient.desired().connects_directly() && patient.desired().nodes.empty()) {
     found.passed = "no row or key of another manager interferes with the configured networks";
-    if (patient.facts().unknown(kCluster, health::northd_options_look()))
+    if (patient.facts().unknown(kCluster, resources::global_options_look()))
       found.unknown("OVN_Northbound", "the database cannot be read");
   }
   judge_bgp(patient, found);

@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "health/works.h"
+#include "resources/nb/rows.h"
 #include "survey/status_parts.h"
 
 namespace kiln::doctor {
@@ -41,7 +42,7 @@ void judge_remotes(const Patient& patient, Examination& found) {
 
 void judge_external_northd(const Patient& patient, Examination& found) {
   found.passed = "ovn-northd has processed every change that was waited for";
-  if (patient.facts().unknown(kCluster, health::northd_options_look()))
+  if (patient.facts().unknown(kCluster, resources::global_options_look()))
     found.unknown("OVN_Northbound", "the database cannot be read");
   else if (health::never_had_northd(patient.facts()))
     found.warn("ovn-northd", "none has ever connected to this database, so its rows have no effect",

@@ -434,7 +434,8 @@ std::vector<Probe> probes_of_works(const Desired& desired, const Placement& plac
     std::ranges::move(sequence_probes(), std::back_inserter(probes));
   }
   if (desired.connects_directly())
-    probes.insert(probes.end(), {{kCluster, northbound_sequence_look()}, {kCluster, northd_options_look()}});
+    probes.insert(probes.end(),
+                  {{kCluster, northbound_sequence_look()}, {kCluster, resources::global_options_look()}});
   for (std::vector<Probe> more : {probes_of_openings(desired, placement),
                                   probes_of_beside(desired, placement), network_probes(desired, placement)})
     probes.insert(probes.end(), more.begin(), more.end());

@@ -45,8 +45,6 @@ std::vector<Probe> sequence_probes();
 
 /// nb_cfg and sb_cfg of NB_Global (ovn-nb(5)): asked for, and taken up by ovn-northd.
 RowsLook northbound_sequence_look();
-/// NB_Global `options`, in which ovn-northd stores several keys when it first connects.
-RowsLook northd_options_look();
 /// True if the facts show a northbound database that no ovn-northd has ever connected to.
 bool never_had_northd(const Facts& facts);
 /// nb_cfg of SB_Global: asked of each chassis; and of each row of Chassis_Private: reached (ovn-sb(5)).

@@ -4,6 +4,7 @@
 #include "health/works_parts.h"
 #include "resources/central/central.h"
 #include "resources/daemon_status.h"
+#include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
 
@@ -44,12 +45,8 @@ void add_external_northd_trouble(const Context& context, std::vector<Finding>& t
 
 }  // namespace
 
-RowsLook northd_options_look() {
-  return {Database::northbound, "NB_Global", {"options"}};
-}
-
 bool never_had_northd(const Facts& facts) {
-  const auto* global = facts.seen<RowsSeen>(kCluster, northd_options_look());
+  const auto* global = facts.seen<RowsSeen>(kCluster, resources::global_options_look());
   return global && std::ranges::none_of(global->rows(), [](const auto& row) {
            return column(row.second, "options").find("northd_internal_version") != nullptr;
          });

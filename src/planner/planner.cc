@@ -14,7 +14,6 @@
 #include "planner/budget.h"
 #include "planner/chassis_rollout.h"
 #include "planner/compose.h"
-#include "planner/fingerprint.h"
 #include "planner/forecast.h"
 #include "planner/impacts/impacts.h"
 #include "planner/purge.h"
@@ -241,23 +240,10 @@ Result<Plan> make_plan_without_id(const RunInput& desired, const Facts& facts, R
   return plan_holding(desired, facts, random, {});
 }
 
-Result<Plan> make_plan(const RunInput& desired, const Facts& facts, Random& random) {
-  KILN_TRY_ASSIGN(Plan plan, make_plan_without_id(desired, facts, random));
-  plan.id = fingerprint(plan);
-  return plan;
-}
-
 Findings findings_of(const resources::Context& context) {
   return {.troubles = health::troubles(context),
           .beside = health::beside(context),
           .unchecked = health::unchecked_networks(context)};
-}
-
-void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts) {
-  std::vector<std::string> problems;  // the plan has them
-  const resources::Placement placement = resources::place(desired, facts, problems);
-  add_what_is_not_done(plan, desired, facts, findings_of({desired, placement, facts}));
-  plan.id = fingerprint(plan);
 }
 
 void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts, Findings findings) {

@@ -26,17 +26,11 @@ std::vector<Change> diff(const resources::Resources& resources, const Facts& fac
 /// Place, make resources, diff, ask each changed resource for its steps, put them in order. Resources that
 /// cannot be planned are deferred, and so is whatever needs them; the rest goes on. Changes whose needs form
 /// a cycle are deferred too.
-Result<Plan> make_plan(const RunInput& desired, const Facts& facts, Random& random);
-/// For a caller that adds warnings, and so must compute the id afterwards (planner/fingerprint.h).
+/// The caller adds its warnings, and then computes the id (planner/fingerprint.h).
 Result<Plan> make_plan_without_id(const RunInput& desired, const Facts& facts, Random& random);
 
 /// Hosts whose databases are put off: PlanningState::staying for whoever makes the plan's resources again.
 std::set<std::string> staying(const Plan& plan);
-
-/// What the plan shows and does nothing about, of the same file and facts: what is as wanted and does not
-/// work, what others have, what release notes say, and what later rounds will do. Only the warnings about
-/// what could not be checked change its id.
-void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts);
 
 /// Findings that do not depend on the plan. They can be computed in parallel with it.
 struct Findings {
@@ -45,7 +39,9 @@ struct Findings {
   std::vector<std::string> unchecked;  ///< warnings
 };
 Findings findings_of(const resources::Context& context);
-/// Leaves the id to the caller.
+/// What the plan shows and does nothing about, of the same file and facts: what is as wanted and does not
+/// work, what others have, what release notes say, and what later rounds will do. Only the warnings about
+/// what could not be checked change its id, which the caller computes.
 void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts, Findings findings);
 
 /// Rows of nb and sb that are written in one transaction at most.

@@ -10,6 +10,7 @@
 #include "model/run_record.h"
 #include "planner/planner.h"
 #include "planner/rolled_out.h"
+#include "planner/whole_plan_for_test.h"
 #include "resources/daemon_status.h"
 
 // Risky changes to several chassis, with and without [rollout].

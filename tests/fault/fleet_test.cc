@@ -22,6 +22,7 @@
 #include "ovsdb/operation.h"
 #include "ovsdb/value.h"
 #include "planner/planner.h"
+#include "planner/whole_plan_for_test.h"
 #include "resources/ovs/rows.h"
 #include "resources/resources.h"
 #include "support/lab.h"

@@ -15,6 +15,7 @@
 #include "health/host_checks.h"
 #include "health/works.h"
 #include "planner/planner.h"
+#include "planner/whole_plan_for_test.h"
 #include "render/plan/plan_text.h"
 #include "resources/daemon_status.h"
 #include "resources/resources.h"

@@ -12,6 +12,7 @@
 #include "planfile/plan_json.h"
 #include "planner/forecast.h"
 #include "planner/planner.h"
+#include "planner/whole_plan_for_test.h"
 #include "render/html.h"
 #include "render/plan/plan_text.h"
 #include "render/plan/words.h"

@@ -19,6 +19,7 @@
 #include "planner/planner.h"
 #include "planner/reboot.h"
 #include "planner/recover.h"
+#include "planner/whole_plan_for_test.h"
 #include "resources/resources.h"
 
 namespace kiln::test {

@@ -1,7 +1,6 @@
 #include "checks/compare/changed_paths.h"
 
 #include <algorithm>
-#include <array>
 #include <iterator>
 #include <map>
 #include <ranges>
@@ -13,39 +12,12 @@
 #include "catalog/catalog.h"
 #include "checks/probes/host.h"
 #include "checks/testbed/adapt.h"
+#include "engine/checking/live_rows.h"
 #include "network/filters.h"
 #include "network/ports.h"
 
 namespace kiln::checks {
 namespace {
-
-/// The tables whose rows act only on the switches and routers that refer to them, or that name them in a
-/// match. A change in any other table may affect every path.
-constexpr auto kLocalTables = std::to_array<std::string_view>({"ACL",
-                                                               "Address_Set",
-                                                               "BFD",
-                                                               "Copp",
-                                                               "DHCP_Options",
-                                                               "DHCP_Relay",
-                                                               "Forwarding_Group",
-                                                               "Gateway_Chassis",
-                                                               "HA_Chassis",
-                                                               "HA_Chassis_Group",
-                                                               "Load_Balancer",
-                                                               "Load_Balancer_Group",
-                                                               "Load_Balancer_Health_Check",
-                                                               "Logical_Router",
-                                                               "Logical_Router_Policy",
-                                                               "Logical_Router_Port",
-                                                               "Logical_Router_Static_Route",
-                                                               "Logical_Switch",
-                                                               "Logical_Switch_Port",
-                                                               "Meter",
-                                                               "Meter_Band",
-                                                               "NAT",
-                                                               "Port_Group",
-                                                               "QoS",
-                                                               "Sample"});
 
 /// The ports that are in a group in only one version.
 std::set<Uuid> regrouped_ports(const Network& one, const Network& other) {
@@ -308,7 +280,10 @@ void ChangedPaths::add_rows(const Network& one, const Network& other) {
                                    !has_moved_port(row, same->second, other))))
         continue;
       changed.insert(uuid);
-      everything_ = everything_ || std::ranges::count(kLocalTables, name) == 0;
+      everything_ =
+          everything_ || std::ranges::none_of(engine::kLogicalTables, [&](const engine::LogicalTable& one) {
+            return one.name == name && one.is_local;
+          });
     }
   add_rows_naming(one, names_of_changed_ports(one, other), changed);
   add_monitors(one, other, changed);

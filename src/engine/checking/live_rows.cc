@@ -1,6 +1,5 @@
 #include "engine/checking/live_rows.h"
 
-#include <array>
 #include <variant>
 #include <vector>
 
@@ -11,54 +10,12 @@
 #include "rows/global_marks.h"
 
 namespace kiln::engine {
-namespace {
-
-/// All northbound tables up to OVN 26.03, except Connection and SSL.
-constexpr std::array kLogicalTables{"ACL",
-                                    "Address_Set",
-                                    "BFD",
-                                    "Chassis_Template_Var",
-                                    "Copp",
-                                    "DHCP_Options",
-                                    "DHCP_Relay",
-                                    "DNS",
-                                    "Forwarding_Group",
-                                    "Gateway_Chassis",
-                                    "HA_Chassis",
-                                    "HA_Chassis_Group",
-                                    "Load_Balancer",
-                                    "Load_Balancer_Group",
-                                    "Load_Balancer_Health_Check",
-                                    "Logical_Router",
-                                    "Logical_Router_Policy",
-                                    "Logical_Router_Port",
-                                    "Logical_Router_Static_Route",
-                                    "Logical_Switch",
-                                    "Logical_Switch_Port",
-                                    "Logical_Switch_Port_Health_Check",
-                                    "Meter",
-                                    "Meter_Band",
-                                    "Mirror",
-                                    "Mirror_Rule",
-                                    "NAT",
-                                    "NB_Global",
-                                    "Network_Function",
-                                    "Network_Function_Group",
-                                    "Network_Function_Health_Check",
-                                    "Port_Group",
-                                    "QoS",
-                                    "Sample",
-                                    "Sample_Collector",
-                                    "Sampling_App",
-                                    "Static_MAC_Binding"};
-
-}  // namespace
 
 Result<LiveRows> read_live_rows(const Desired& desired, Seams& seams, const Limits& limits) {
   std::vector<Look> looks;
   looks.reserve(kLogicalTables.size());
-  for (const char* const table : kLogicalTables)
-    looks.emplace_back(RowsLook{Database::northbound, table, {}});
+  for (const auto& [table, is_local] : kLogicalTables)
+    looks.emplace_back(RowsLook{Database::northbound, std::string(table), {}});
   const Facts facts =
       Cluster(desired, seams.transport, limits.look_timeout).look(Database::northbound, looks);
   LiveRows live;
