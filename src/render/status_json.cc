@@ -119,7 +119,8 @@ std::vector<Finding> of_checks(const survey::Status& status, Health severity) {
     if (one.severity != severity || one.resource.kind.empty()) continue;
     const bool is_anonymous =
         severity == Health::unknown || (one.resource.kind == kDeploymentKind && one.host == kCluster);
-    if (is_anonymous && !one.subject.starts_with(kDeploymentKind)) one.evidence.insert(0, one.subject + ": ");
+    if (is_anonymous && !one.subject.empty() && !one.subject.starts_with(kDeploymentKind))
+      one.evidence.insert(0, one.subject + ": ");
     found.push_back(std::move(one));
   }
   return found;

@@ -99,7 +99,6 @@ survey::Status full_status() {
   status.networks.routers.emplace_back().candidates = {""};
   status.networks.vips = {{"", "", "", {""}, {""}}};
   status.networks.down_ports = {{"", "", "", {"kiln.toml", 1, 1, 1, 2}}};
-
   status.beside.emplace_back();
   status.pending.changes = status.pending.unknown = status.pending.errors = {""};
   return status;
