@@ -8,6 +8,8 @@ namespace kiln {
 
 /// Parts between `separator`; an empty text has no parts, "a,,b" has three.
 std::vector<std::string> split(std::string_view text, char separator);
+/// The parts between spaces. None of them is empty.
+std::vector<std::string> words_of(std::string_view text);
 
 /// With `separator` between the parts.
 std::string join(const std::vector<std::string>& parts, std::string_view separator);

@@ -16,6 +16,12 @@ std::vector<int> version_numbers(std::string_view version) {
   return numbers;
 }
 
+std::vector<int> release_of(std::string_view version) {
+  std::vector<int> numbers = version_numbers(version);
+  numbers.resize(2);
+  return numbers;
+}
+
 std::string upstream_version(const std::string& version) {
   const std::size_t colon = version.find(':');
   const std::string without_epoch = colon == std::string::npos ? version : version.substr(colon + 1);

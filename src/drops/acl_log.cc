@@ -151,8 +151,7 @@ void add_daemon_problems(const std::optional<std::string>& levels, NodeLog& log)
   const auto is_kept = [](const std::string& level) { return level == "INFO" || level == "DBG"; };
   for (const std::string& line : split(*levels, '\n')) {
     // A module, and its levels for the console, syslog and the file.
-    std::vector<std::string> words = split(line, ' ');
-    std::erase(words, "");
+    const std::vector<std::string> words = words_of(line);
     if (words.size() != 4 || words[0] != "acl_log" || is_kept(words[3])) continue;
     const std::string advice = "; add \"acl_log:file:info\" to `levels` in [logging.ovn-controller]";
     if (is_kept(words[2]))

@@ -310,8 +310,8 @@ void import_nodes(const ImportSource& source, Imported& to) {
   for (const NodeSpec* host : source.hosts.nodes_in_file_order()) {
     Host(source, *host, to).read();
     centrals = centrals || to.desired.nodes.at(source.names.at(host->name)).has("central");
-    const ovsdb::Value* ids = resources::switch_external_ids(source.facts, host->name);
-    if (ids && remotes.empty()) remotes = ids->at("ovn-remote").value_or("");
+    if (remotes.empty())
+      remotes = resources::switch_external_id(source.facts, host->name, "ovn-remote").value_or("");
   }
   hoist_common_logging(to.desired);
   const auto* connections =

@@ -8,7 +8,6 @@
 #include <variant>
 #include <vector>
 
-#include "base/release.h"
 #include "base/version.h"
 #include "model/silence.h"
 #include "model/step_role.h"

@@ -33,13 +33,6 @@ std::map<std::string, std::string> key_values(const std::string& text) {
   return pairs;
 }
 
-std::vector<std::string> words_of(const std::string& text) {
-  std::vector<std::string> words;
-  for (std::string& word : split(text, ' '))
-    if (!word.empty()) words.push_back(std::move(word));
-  return words;
-}
-
 std::unexpected<Error> wrong_links(const std::string& seen) {
   return fail(ErrorCode::malformed, "`ip -j addr`: " + seen);
 }

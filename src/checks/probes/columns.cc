@@ -22,8 +22,7 @@ const ColumnClasses& column_classes() {
                                                      "unsupported"};
     ColumnClasses classes;
     for (const std::string& line : split(page::columns_txt, '\n')) {
-      std::vector<std::string> words = split(line, ' ');
-      std::erase(words, "");
+      const std::vector<std::string> words = words_of(line);
       for (std::size_t at = 2; at < words.size() && words[0] != "#"; ++at)
         classes[words[0]].emplace_back(
             words[at], static_cast<ColumnClass>(std::ranges::find(kWords, words[1]) - kWords.begin()));

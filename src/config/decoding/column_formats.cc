@@ -11,7 +11,6 @@
 #include "base/address.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "config/decoding/format.h"
 
 namespace kiln::config {
 

@@ -464,12 +464,6 @@ bool is_alphanumeric(std::string_view text, std::string_view punctuation) {
   return only(text, {kLower, kUpper, kDigits, punctuation});
 }
 
-std::vector<std::string> words_of(std::string_view text) {
-  std::vector<std::string> words = split(text, ' ');
-  std::erase(words, "");
-  return words;
-}
-
 bool is_label(std::string_view text) {
   return !text.empty() && text.size() <= 63 && only(text, {kLower, kDigits, "-"}) && text.front() != '-' &&
          text.back() != '-';

@@ -3,7 +3,6 @@
 #include <expected>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "model/describe.h"
 
@@ -42,7 +41,5 @@ std::string in_backticks(std::string_view text);
 bool is_label(std::string_view text);
 /// True if every character is an ASCII letter, a digit, or in `punctuation`.
 bool is_alphanumeric(std::string_view text, std::string_view punctuation = "");
-/// The parts between spaces. None of them is empty.
-std::vector<std::string> words_of(std::string_view text);
 
 }  // namespace kiln::config

@@ -11,7 +11,6 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "catalog/dhcp_option_types.h"
-#include "config/decoding/format.h"
 #include "config/syntax/value.h"
 #include "model/field.h"
 #include "model/row.h"

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "base/text.h"
-#include "config/decoding/format.h"
 #include "config/syntax/quotes.h"
 #include "config/syntax/statement.h"
 

@@ -20,8 +20,7 @@ std::string name_as_queried(const std::string& written) {
 
 bool is_address_list(std::string text) {
   std::ranges::replace(text, ',', ' ');
-  std::vector<std::string> words = split(text, ' ');
-  std::erase(words, "");
+  const std::vector<std::string> words = words_of(text);
   return std::ranges::all_of(words, [](std::string_view word) { return IpAddress::parse(word).has_value(); });
 }
 

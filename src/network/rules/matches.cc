@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "base/address.h"
-#include "base/release.h"
+#include "base/version.h"
 #include "match/fields.h"
 #include "match/flow_cost.h"
 #include "match/lexer.h"

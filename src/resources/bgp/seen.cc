@@ -14,8 +14,7 @@ class Words {
  public:
   explicit Words(std::string line) {
     std::ranges::replace_if(line, [](char c) { return c == '\t' || c == ','; }, ' ');
-    words_ = split(line, ' ');
-    std::erase(words_, "");
+    words_ = words_of(line);
   }
   std::size_t size() const { return words_.size(); }
   std::string operator[](std::size_t at) const { return at < words_.size() ? words_[at] : ""; }

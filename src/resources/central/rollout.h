@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "base/release.h"
 #include "base/version.h"
 #include "model/database.h"
 #include "model/fact.h"

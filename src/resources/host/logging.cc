@@ -77,9 +77,7 @@ using Listed = std::map<std::string, std::map<std::string, std::string>>;
 Listed listed(const std::string& text) {
   Listed modules;
   for (const std::string& line : split(text, '\n')) {
-    std::vector<std::string> words;
-    for (std::string& word : split(line, ' '))
-      if (!word.empty()) words.push_back(std::move(word));
+    const std::vector<std::string> words = words_of(line);
     const std::vector<std::string>& levels = log_levels();
     // Two lines of heading have no level.
     if (words.size() != 4 || std::ranges::find(levels, lower_case(words[1])) == levels.end()) continue;

@@ -263,7 +263,7 @@ class Bridge : public Resource {
     for (const Uuid& uuid : column(bridge, "ports").as_uuids()) {
       const ovsdb::Row* port = find_row(ports, uuid);
       if (!port) continue;
-      const std::string name = column(*port, "name").as_string().value_or("");
+      const std::string name = text_in(*port, "name");
       const bool marked = column(*port, "external_ids").at(kOwnerKey) == mark_;
       const bool is_wanted = name == spec_.port_name() || std::ranges::count(spec_.bond.interfaces, name) > 0;
       if (name != spec_.name && (marked || is_wanted)) held.emplace(name, uuid);

@@ -8,7 +8,6 @@
 
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "config/decoding/format.h"
 #include "serve/networking/addresses.h"
 #include "serve/networking/pools.h"
 #include "serve/networking/routers.h"
@@ -129,7 +128,7 @@ OwnKeys ovirt_keys_of(Call& call, Type type, const Object& object, RowSet& rows)
 
 std::vector<std::string> exclude_ips_of(const Store& store, const Object& network) {
   const ovsdb::Row& row = store.columns_of(catalog::logical_switch(), network.row);
-  return config::words_of(ovsdb::column(row, "other_config").at("exclude_ips").value_or(""));
+  return words_of(ovsdb::column(row, "other_config").at("exclude_ips").value_or(""));
 }
 
 void add_ovirt_keys(Call& call, Type type, const Object& object, RowSet& rows) {
