@@ -80,7 +80,7 @@ std::vector<Probe> import_certificate_probes(const ImportSource& source);
 
 /// The content of a file of a host, or "" if it was not seen.
 std::string content_of(const Facts& facts, const HostName& host, const FileLook& look);
-/// What follows the first `start`, up to one of the characters in `ends`. "" if there is no `start`.
+/// The text after the first `start`, up to one of the characters in `ends`. "" if there is no `start`.
 std::string between(const std::string& text, std::string_view start, const char* ends);
 
 }  // namespace kiln::importer

@@ -51,7 +51,7 @@ struct Offer {
 };
 Offer dhcp_offer(const Row& options);
 Offer advertised_offer(const Model& model, const Row& on);
-/// True if the router port tells guests to form their own IPv6 addresses.
+/// True if the router port advertises SLAAC, so that guests form their own IPv6 addresses.
 bool advertises_slaac(const Row& router_port);
 
 /// An IP address of a guest, with the settings that it learns for it.

@@ -11,8 +11,8 @@
 
 namespace kiln::planner {
 
-/// The second half of make_plan: changes and steps of resources that are made already. Cluster, revision,
-/// warnings and id are left to the caller.
+/// The second half of make_plan_without_id(): it computes the changes and steps of existing resources. The
+/// caller sets the cluster, revision, warnings and id.
 /// `why_not`, where there is one, says why a change cannot be made now; of one that is put off it may
 /// say a better reason.
 using WhyNot = std::function<std::optional<Hindrance>(const Change&)>;

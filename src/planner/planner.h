@@ -39,9 +39,9 @@ struct Findings {
   std::vector<std::string> unchecked;  ///< warnings
 };
 Findings findings_of(const resources::Context& context);
-/// What the plan shows and does nothing about, of the same file and facts: what is as wanted and does not
-/// work, what others have, what release notes say, and what later rounds will do. Only the warnings about
-/// what could not be checked change its id, which the caller computes.
+/// Adds the parts of a plan that have no steps: health problems, unmanaged objects, release notes and the
+/// forecast of later rounds. Pass the configuration and facts from which the plan was made. The caller
+/// computes the id afterwards; of these parts, only the warnings about unchecked state change it.
 void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& facts, Findings findings);
 
 /// Rows of nb and sb that are written in one transaction at most.

@@ -12,8 +12,7 @@ namespace kiln::render {
 /// The resource's change and problems. Empty if the plan has neither, and no step for the resource.
 std::string resource_explained(const Plan& plan, const ResourceId& id);
 
-/// Everything about one step: why, after what and before what, what it does and what it waits for. Empty if
-/// the plan has no such step.
+/// The causes, dependencies, actions and wait conditions of one step. Empty if the plan has no such step.
 std::string step_explained(const Plan& plan, const std::string& id);
 
 /// The resource's steps in plan order: one line each, or in full if `verbose`.

@@ -25,8 +25,7 @@ std::string when(const std::string& at, bool seconds) {
   return text;
 }
 
-/// What the `end` line says: a run without one has dashes.
-/// How long the run took, what became of its steps, and its result.
+/// The duration, step counts and result of a run. Without an `end` line, all but the result are dashes.
 std::vector<Table::Cell> cells_of_end(const PastRun& run) {
   const Table::Cell result(std::string(to_string(run.result())), tone_of(run.result()));
   if (!run.end) return {"-", "-", "-", "-", result};

@@ -224,7 +224,7 @@ std::string group_text(const Run& run, std::size_t shown, std::size_t host, cons
   return text;
 }
 
-/// What is put off for one reason, whichever hosts it is of, in the order of the first changes.
+/// Groups deferred changes by reason, across hosts. The groups are in the order of their first changes.
 std::vector<ChangeList> put_off(const ChangeList& changes) {
   ChangeList ordered;
   for (const Run& run : runs_of(changes))

@@ -21,8 +21,8 @@ struct Removal {
   ResourceId id;
   HostName host;
   Span span = {};
-  std::vector<Probe> probes;  ///< the resource is unknown or absent if the fact of the first one is
-  State seen = {};            ///< its state otherwise
+  std::vector<Probe> probes;  ///< the first probe decides whether the object exists, is absent or is unknown
+  State seen = {};            ///< the observed state if it exists
   std::vector<Need> needs = {};
   std::string step = "remove";  ///< the end of the step's id
   std::string title;

@@ -46,7 +46,7 @@ HOMES = [
     # The second file reads nftables.
     ("what an ACL drops", r'[!=]= "reject"', "network/filters.h", ("network/filters.", "doctor/nft_ruleset.cc")),
     # The provider writes these options. The last file finds the row that a line of northd's log quotes.
-    ("what a guest is told", r'\b(option|entry|option_in)\([^()]*"(mtu|router|dns_server|netmask|classless_static_route|rdnss)"\)'
+    ("the network configuration of a guest", r'\b(option|entry|option_in)\([^()]*"(mtu|router|dns_server|netmask|classless_static_route|rdnss)"\)'
      r'|"ipv6[-_]ra[-_]configs", "|\bk\w*EthernetMtu =', "network/host_settings.h", ("network/", "serve/", "health/rejected_rows.cc")),
     ("a parsed VIP", r"\b(struct|class) (\w*Vip|Virtual(Service|Address)|Translation)\b(?!;)", "network/translations.h",
      ("network/translations.h", "health/live_vips.h")),
