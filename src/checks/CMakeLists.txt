@@ -1,5 +1,5 @@
 kiln_layer(checks RANK 9
-  SOURCES run.cc test_runner.cc workloads.cc
+  SOURCES guard.cc run.cc test_runner.cc workloads.cc
     compare/changed_paths.cc compare/comparison_plan.cc compare/correspondence.cc compare/end_classes.cc
     compare/pair_paths.cc compare/reachability.cc compare/reachability_groups.cc compare/uncompared.cc
     packets/examiner.cc packets/flow_edits.cc packets/frame.cc packets/host_setup.cc packets/hosts.cc

@@ -98,6 +98,7 @@ struct Arguments {
   bool new_authority = false;                ///< apply: what hosts trust is replaced
   bool new_database = false;                 ///< apply: one that is lost for good is made anew
   std::string on_failed_check;               ///< overrides the key in [safety]
+  std::vector<std::string> allowed_losses;   ///< patterns for subjects
   bool allow_older = false;                  ///< apply: a newer commit has been applied, and that is known
   bool require_clean = false;                ///< the files are as they are in the commit
   bool check = false;                        ///< fmt, provider sync: change nothing

@@ -35,6 +35,8 @@ config::Comments init_comments(const InitAnswers& answers) {
        {"Each chassis may change only its own southbound rows. Central nodes must reach each other on",
         "TCP port 16642."}},
       {"safety.strict", {"Refuse settings that OVN would ignore, such as an invalid match."}},
+      {"safety.on-loss",
+       {"Refuse a change that takes away something in use, unless --allow-loss accepts it."}},
       {"safety.on-failed-check",
        {"Refuse a change that breaks one of the [[checks]], or undo it. With checks, run `kiln sandbox "
         "fetch` once."}},
@@ -112,6 +114,7 @@ Desired configuration_of(const InitAnswers& answers) {
   desired.central.places.keys.try_emplace("count");
   desired.central.rbac_where_possible = true;
   desired.safety.strict = true;
+  desired.safety.on_loss = "refuse";
   desired.safety.on_failed_check = "rollback";
   if (!answers.ca.empty()) desired.ca.mode = answers.ca;
   if (!answers.ca_dir.empty()) desired.ca.dir = answers.ca_dir;
@@ -143,6 +146,12 @@ std::string network_text(const std::string& cluster) {
          "OVN.\n\n"
          "[cluster]\nname = " +
          toml_string(cluster) + R"(
+
+# Refuse settings that OVN would ignore, and changes that cut off a guest or break a check.
+[safety]
+strict = true
+on-loss = "refuse"
+on-failed-check = "rollback"
 
 [routers.edge]
 

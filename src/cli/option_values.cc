@@ -81,6 +81,11 @@ std::string take_most_bytes(Arguments& arguments, const std::string& value) {
   return wrong.empty() && arguments.most_bytes < kLeast ? "the minimum is 1000 bytes" : wrong;
 }
 
+std::string take_allowed_loss(Arguments& arguments, const std::string& value) {
+  arguments.allowed_losses.push_back(value);
+  return value.empty() ? "expected the subject of a loss, such as web/web1 or router/edge" : "";
+}
+
 std::string take_on_failed_check(Arguments& arguments, const std::string& value) {
   arguments.on_failed_check = value;
   return one_of(value, {"report", "refuse", "rollback"});

@@ -28,6 +28,7 @@ std::string take_most_bytes(Arguments& arguments, const std::string& value);
 std::string take_log_since(Arguments& arguments, const std::string& value);
 /// An OVN release.
 std::string take_release(Arguments& arguments, const std::string& value);
+std::string take_allowed_loss(Arguments& arguments, const std::string& value);
 std::string take_on_failed_check(Arguments& arguments, const std::string& value);
 /// "renew".
 std::string take_part(Arguments& arguments, const std::string& value);
@@ -91,6 +92,13 @@ inline constexpr OptionSpec kAllowedSigners{"--allowed-signers", "FILE",
 inline constexpr OptionSpec kAllowOlder{"--allow-older", "",
                                         "allow a commit that is older than the last applied commit",
                                         &Arguments::allow_older};
+inline constexpr OptionSpec kAllowLoss{
+    "--allow-loss",
+    "SUBJECT",
+    "accept the losses of this subject, in which * is any text; repeatable",
+    nullptr,
+    take_allowed_loss,
+    true};
 inline constexpr OptionSpec kOnFailedCheck{"--on-failed-check", "ACTION",
                                            "report, refuse or rollback, overriding the key in [safety]",
                                            nullptr, take_on_failed_check};

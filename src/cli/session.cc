@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "checks/guard.h"
 #include "checks/testbed/deployment.h"
 #include "cli/interrupt.h"
 #include "cli/options.h"
@@ -62,6 +63,10 @@ engine::Machine machine_of(const Desired& desired, World& world, Screen& screen)
               [&world, passed](const Desired& of, const std::vector<std::size_t>& positions,
                                const engine::LiveRows& rows) {
                 return checks::check_copy(of, positions, rows, world.environment, *passed);
+              },
+          .guard =
+              [&world](const Desired& of, const engine::GuardedChange& change) {
+                return checks::guard_checks(of, change, world.environment);
               }};
 }
 
@@ -321,6 +326,7 @@ std::optional<Wanted> load_wanted(const Arguments& arguments, World& world, Scre
   desired.options.new_database = arguments.new_database;
   desired.options.rotate_without.insert(arguments.without.begin(), arguments.without.end());
   desired.options.allow_older = arguments.allow_older;
+  desired.options.allowed_losses = arguments.allowed_losses;
   desired.options.convert_without.insert(arguments.convert_without.begin(), arguments.convert_without.end());
   for (const std::string& pattern : arguments.empty_includes)
     desired.options.allowed_empty_includes.insert(config::normal_pattern(pattern));

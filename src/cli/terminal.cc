@@ -204,16 +204,30 @@ ExitCode Terminal::end(const engine::Converged& run) {
   return exit_code_of(run.ending);
 }
 
+namespace {
+
+/// A line with the command that the refusal would not stop, or "".
+std::string command_that_allows(const engine::Refusal& refusal, const Arguments& arguments) {
+  if (refusal.deletions == 0 && refusal.losses.empty()) return "";
+  const std::size_t deletions = std::max(refusal.deletions, arguments.allow_delete);
+  std::vector<std::string> subjects = arguments.allowed_losses;
+  subjects.insert(subjects.end(), refusal.losses.begin(), refusal.losses.end());
+  return fmt::format("\nto {}: kiln {}{}{}{}{} {}",
+                     refusal.losses.empty() ? "allow these deletions" : "accept them",
+                     arguments.command == "reboot" ? "reboot" : "apply",
+                     arguments.auto_approve && !refusal.losses.empty() ? " --auto-approve" : "",
+                     deletions == 0 ? "" : fmt::format(" --allow-delete={}", deletions),
+                     options_to_accept(subjects), target_options(arguments), quote(arguments.file));
+}
+
+}  // namespace
+
 ExitCode Terminal::end(const engine::Refusal& refusal) {
   screen_.findings({}, wanted_.sources);  // those that were held
   if (refusal.stopped) {
     screen_.stopped(refusal.text, refusal.state);
   } else if (!refusal.text.empty()) {
-    const std::string allow =
-        refusal.deletions == 0 ? ""
-                               : fmt::format("\nto allow these deletions: kiln apply --allow-delete={}{} {}",
-                                             refusal.deletions, target_options(arguments_), arguments_.file);
-    screen_.error(refusal.text + allow, refusal.state);
+    screen_.error(refusal.text + command_that_allows(refusal, arguments_), refusal.state);
     if (refusal.ending == engine::Ending::held)
       screen_.talk(
           fmt::format("to wait for the lock, add --lock-timeout 5m; a lock that is not renewed for {} s is "

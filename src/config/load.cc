@@ -108,7 +108,8 @@ Loaded load_documents(const std::string& path, const FileIo& files, const FileIo
     // What keys stand for is there as rows and bridges.
     desired.files = document.files;
     desired.includes = document.includes;
-    if (!desired.unexpanded && derives_macs(desired) && uses_shorthands(desired))
+    if (!desired.unexpanded &&
+        ((derives_macs(desired) && uses_shorthands(desired)) || desired.newest_default > kFirstDefaults))
       desired.sources = std::make_shared<const TextMap>(document.sources);
     std::erase_if(desired.nodes, [&](const auto& named) {
       const bool dead = named.second.state == "dead";

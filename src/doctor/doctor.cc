@@ -295,6 +295,7 @@ Examination judge_plan(const engine::Pending& pending) {
   if (!pending.changes.empty())
     found.warn(kSubject, changes_in_short(pending),
                "run `kiln plan` to see the changes and `kiln apply` to apply them");
+  if (!pending.outdated.empty()) found.notes.push_back(pending.outdated);
   if (!pending.waiting.empty()) {
     found.passed = "no change can be applied yet";
     found.notes.push_back("waiting: " + waiting_in_short(pending) +
@@ -345,7 +346,7 @@ void judge_works(const Patient& patient, Examination& found) {
       found.unknown("OVN_Northbound", "the database cannot be read");
   }
   judge_bgp(patient, found);
-  warn_by_rule(network::check_next_hops, patient, found);
+  warn_by_rule(network::check_dead_ends, patient, found);
 }
 
 bool note_unknown(const Patient& patient, const HostName& host, const Look& look, Examination& found) {

@@ -138,8 +138,12 @@ void warn_by_rule(void (*rule)(network::Report&), const Patient& patient, Examin
   network::Report report(resources::live_model(patient.context));
   rule(report);
   for (const network::RowFinding& finding : report.findings)
-    found.warn(visible_text(health::provider_subject(*finding.row)), visible_text(finding.problem),
-               finding.remedy);
+    if (!finding.problem.empty())
+      found.warn(visible_text(health::provider_subject(*finding.row)), visible_text(finding.problem),
+                 finding.remedy);
+    else if (const network::Row& holder = finding.row->parent ? *finding.row->parent : *finding.row;
+             holder.manager() != network::Manager::other)
+      found.warn(visible_text(health::provider_subject(holder)), visible_text(finding.evidence), finding.fix);
 }
 
 void judge_overrides(const Patient& patient, Examination& found) {

@@ -55,6 +55,7 @@ Report only_checks(const Planned& planned, const RunInput& desired, const std::s
 /// could not be undone: the plan before only predicted such steps.
 bool is_approved(const Plan& plan, const std::set<ResourceId>& shown) {
   return !plan.goes_on && std::ranges::none_of(plan.steps, &Step::irreversible) &&
+         std::ranges::count(plan.losses, Loss::Status::reported, &Loss::status) == 0 &&
          std::ranges::all_of(plan.changes, [&](const Change& change) {
            return change.verb == Verb::defer ||
                   ((change.verb == Verb::create || change.verb == Verb::update) && shown.contains(change.id));
@@ -129,6 +130,15 @@ std::optional<Refusal> pass_safeguards(const Planned& planned, const Policy& pol
   asked = asked || !policy.approved;
   if (auto refusal = check_approved(plan, policy, observer)) return refusal;
   return back_up_what_ends(plan, desired, policy.backups, session, observer);
+}
+
+/// So that one command can allow all that the plan needs.
+Refusal with_deletions(Refusal refusal, const Planned& planned, const Policy& policy) {
+  if (const auto over = refusal.losses.empty()
+                            ? std::nullopt
+                            : check_budget(planned.plan, planned.desired, policy.allow_delete))
+    refusal.deletions = over->deletions;
+  return refusal;
 }
 
 /// The steps of a saved plan that are still to be done. Sets `stale` if the plan no longer fits.
@@ -206,6 +216,8 @@ Converged converge(const RunInput& desired, Session& session, const Policy& poli
     observer.show(*planned);
     if (round == 1)
       if (auto refusal = check_replacement(plan, desired, observer)) return stop(std::move(*refusal));
+    if (round == 1) tell_unknown_subjects(*planned, plan.losses, observer);
+    if (auto refusal = check_losses(plan)) return stop(with_deletions(std::move(*refusal), *planned, policy));
     if (auto refusal = checks.examine(*planned)) return stop(std::move(*refusal));
     // From here whoever watches has seen everything that this round will do.
     Policy of_round = policy;

@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -64,6 +65,8 @@ struct Planned {
   Diags diags;  ///< what only the hosts can tell is wrong with the file; errors: nothing may be applied
   /// The places of names that validation warned about, and that exist in the deployment.
   std::vector<Span> confirmed = {};
+  /// If harmful changes are deferred: the plan that has them.
+  std::optional<Plan> undeferred = {};
   std::set<ResourceId> awaiting_schema;  ///< rows with defaults that the present schema cannot take
 };
 /// Supplies the plan in place of the planner.

@@ -58,6 +58,7 @@ struct Refusal {
   std::size_t deletions = 0;               ///< Policy::allow_delete that would let it pass, or 0
   std::vector<planner::Stale> stale = {};  ///< what changed
   bool breaks_checks = false;
+  std::vector<std::string> losses = {};  ///< the subjects that --allow-loss would have to accept
 };
 
 /// Watches a run. Every call comes from the thread that runs it, between looks and steps; those are announced

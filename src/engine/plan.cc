@@ -1,7 +1,9 @@
 #include <algorithm>
 #include <future>
+#include <iterator>
 #include <optional>
 #include <tuple>
+#include <utility>
 
 #include "engine/engine.h"
 #include "engine/observation/addresses.h"
@@ -13,8 +15,9 @@
 #include "health/live_network.h"
 #include "health/networks.h"
 #include "planner/fingerprint.h"
-#include "planner/impacts/impacts.h"
+#include "planner/losses.h"
 #include "planner/planner.h"
+#include "planner/protection.h"
 #include "resources/resources.h"
 
 namespace kiln::engine {
@@ -24,7 +27,7 @@ namespace {
 /// if it read them.
 bool observe_bindings_if_needed(Planned& planned, Seams& seams, const Limits& limits) {
   const Mode mode = planned.desired.mode();
-  if (mode == Mode::chassis || !planner::may_have_impacts(planned.plan, planned.desired)) return false;
+  if (mode == Mode::chassis || !planner::needs_bindings(planned.plan, planned.desired)) return false;
   const std::vector<Probe> probes = health::binding_probes();
   const auto is_made = [&](const Probe& probe) { return planned.facts.all().contains(probe); };
   if (std::ranges::all_of(probes, is_made)) return false;
@@ -39,6 +42,39 @@ std::launch launch_of_checks(const Desired& desired) {
   std::size_t rows = 0;
   for (const auto& [kind, specs] : desired.rows) rows += specs.all().size();
   return rows >= kManyRows ? std::launch::async : std::launch::deferred;
+}
+
+/// Plans again until no change does harm. The plan keeps the losses that this avoids, because they may
+/// refuse it all the same.
+Result<> defer_harm(Planned& planned, const resources::Context& context,
+                    std::optional<health::PlannedRows>& rows, planner::PlanLosses& found, Random& random) {
+  std::vector<Loss> avoided = found.losses;
+  // An error in what the configuration asks for also comes before a deferral.
+  Plan asked;
+  health::check_planned_rows(context, *rows, asked, planned.diags);
+  planned.undeferred = std::move(planned.plan);
+  for (HeldChanges held; !found.harmful.empty();) {
+    held.merge(found.harmful);
+    rows.reset();
+    KILN_TRY_ASSIGN(planned.plan,
+                    planner::make_plan_without_id(planned.desired, planned.facts, random, held));
+    found = planner::losses_of(planned.plan, context, rows.emplace(context, planned.plan));
+  }
+  for (Loss& loss : avoided) {
+    if (std::ranges::count(found.losses, loss.text(), &Loss::text) > 0) continue;
+    if (loss.status != Loss::Status::refused) loss.status = Loss::Status::deferred;
+    found.losses.push_back(std::move(loss));
+  }
+  return {};
+}
+
+/// A saved plan cannot defer anything more.
+void judge_saved_plan(Plan& plan, const resources::Context& context, planner::PlanLosses& found) {
+  found.harmful.merge(planner::held_for_protection(plan, context));
+  for (const auto& [id, hindrance] : found.harmful)
+    plan.hindrances.emplace_back(Reason::harmful, id.text() + ": " + hindrance.why);
+  std::ranges::copy_if(plan.losses, std::back_inserter(found.losses),
+                       [](const Loss& loss) { return loss.status == Loss::Status::deferred; });
 }
 
 }  // namespace
@@ -73,11 +109,20 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
                          : planner::make_plan_without_id(planned.desired, planned.facts, seams.random));
   planner::Findings findings = checks.get();
   if (observe_bindings_if_needed(planned, seams, limits)) findings = find();
+  std::optional<health::PlannedRows> rows(std::in_place, *context, planned.plan);
+  planner::PlanLosses found = planner::losses_of(planned.plan, *context, *rows);
+  if (source) judge_saved_plan(planned.plan, *context, found);
+  if (!source && !found.harmful.empty()) KILN_TRY(defer_harm(planned, *context, rows, found, seams.random));
+  if (!source) planner::order_gateway_moves(planned.plan, found.moves);
+  planned.plan.losses = std::move(found.losses);
+  planned.plan.impacts = std::move(found.impacts);
   if (source) findings.unchecked.clear();  // a saved plan keeps its warnings and its id
   planner::add_what_is_not_done(planned.plan, planned.desired, planned.facts, std::move(findings));
   // The checks change only the plan's troubles, which its id does not cover.
   auto id = std::async(launch, [&] { return source ? planned.plan.id : planner::fingerprint(planned.plan); });
-  planned.confirmed = health::check_planned_rows(*context, planned.plan, planned.diags);
+  Diags reported_already;
+  planned.confirmed = health::check_planned_rows(*context, *rows, planned.plan,
+                                                 planned.undeferred ? reported_already : planned.diags);
   planned.plan.id = id.get();
   planned.diags.sort();
   return planned;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "engine/checking/guarded_change.h"
 #include "engine/checking/live_rows.h"
 #include "engine/credentials/authority_store.h"
 #include "engine/engine.h"
@@ -36,6 +37,8 @@ struct Machine {
   std::function<Result<std::vector<StepReport>>(const Desired&, const std::vector<std::size_t>&,
                                                 const LiveRows&)>
       simulate{};
+  /// Session::guard().
+  std::function<Result<Breakages>(const Desired&, const GuardedChange&)> guard{};
 };
 
 /// Everything that it takes to work on the hosts of one file. `desired` and `events` outlive it.
@@ -56,6 +59,12 @@ class Session {
                                            const LiveRows& rows) const {
     return machine_.simulate ? machine_.simulate(desired, positions, rows)
                              : fail(ErrorCode::not_found, "there is no sandbox");
+  }
+
+  /// Finds the checks that a change breaks although it does not make their results worse.
+  Result<Breakages> guard(const Desired& desired, const GuardedChange& change) const {
+    return machine_.guard ? machine_.guard(desired, change)
+                          : fail(ErrorCode::not_found, "there is no sandbox");
   }
 
   /// The lease of this run, once it is taken; null before. It is renewed while the session lives, and given

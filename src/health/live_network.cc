@@ -211,6 +211,11 @@ std::string LiveGateway::text() const {
   return port.empty() ? "gateway router " + router : "gateway port " + port + " of router " + router;
 }
 
+std::optional<std::string> active_chassis(const Context& context, const network::Gateway& gateway) {
+  const std::optional<LiveGateway> live = read_gateway(context, gateway);
+  return live && gateway.router->flag("enabled") ? live->active : "";
+}
+
 const std::vector<LiveGateway>& live_gateways(const Context& context) {
   return *context.cached<std::vector<LiveGateway>>([&] {
     std::vector<LiveGateway> gateways;

@@ -10,6 +10,7 @@
 #include "model/row.h"
 #include "model/spec.h"
 #include "network/finding.h"
+#include "network/gateways.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
 #include "resources/placement.h"
@@ -52,6 +53,8 @@ struct LiveGateway {
   /// "gateway port r1-outside of router r1" or "gateway router r1".
   std::string text() const;
 };
+/// LiveGateway::active for a gateway of the live model. One without an enabled port is unbound.
+std::optional<std::string> active_chassis(const resources::Context& context, const network::Gateway& gateway);
 /// Sorted by router and port. Disabled routers and ports are left out, as are routers without ports.
 const std::vector<LiveGateway>& live_gateways(const resources::Context& context);
 

@@ -36,11 +36,6 @@ network::Report run_rules(const resources::Context& context, const network::Mode
   return report;
 }
 
-const network::Report& live_report(const resources::Context& context) {
-  return *context.cached<network::Report>(
-      [&] { return run_rules(context, resources::live_model(context), live_environment(context)); });
-}
-
 /// The configured row of a finding, or null.
 const Row* configured_row(const RowFinding& finding) {
   if (finding.row->spec() != nullptr) return finding.row;
@@ -197,10 +192,30 @@ bool apply_to(rows::Overlay& rows, const Plan& plan) {
 
 }  // namespace
 
+const network::Report& live_report(const resources::Context& context) {
+  return *context.cached<network::Report>(
+      [&] { return run_rules(context, resources::live_model(context), live_environment(context)); });
+}
+
+PlannedRows::PlannedRows(const resources::Context& context, const Plan& plan) : context_(context) {
+  rows::Overlay rows = resources::northbound_rows(context.facts);
+  if (apply_to(rows, plan)) model_.emplace(std::move(rows), &context.desired);
+}
+
+const network::Model& PlannedRows::model() const {
+  return model_ ? *model_ : resources::live_model(context_);
+}
+
+const network::Report& PlannedRows::report() const {
+  if (!model_) return live_report(context_);
+  if (!report_) report_.emplace(run_rules(context_, *model_, environment_ = planned_environment(context_)));
+  return *report_;
+}
+
 bool may_be_confirmed(std::string_view slug) {
   return slug == "unknown-in-match" || slug == "unknown-port" || slug == "unknown-chassis" ||
          slug == "unknown-meter" || slug == "physnet-without-bridge" || slug == "needs-unmanaged-part" ||
-         slug == "nat-without-gateway";
+         slug == "nat-without-gateway" || slug == "dead-end" || slug == "unanswered-next-hop";
 }
 
 void add_rule_troubles(const resources::Context& context, std::vector<Finding>& troubles,
@@ -216,17 +231,17 @@ void add_rule_troubles(const resources::Context& context, std::vector<Finding>& 
 }
 
 std::vector<Span> check_planned_rows(const resources::Context& context, Plan& plan, Diags& diags) {
+  return check_planned_rows(context, PlannedRows(context, plan), plan, diags);
+}
+
+std::vector<Span> check_planned_rows(const resources::Context& context, const PlannedRows& rows, Plan& plan,
+                                     Diags& diags) {
   const Desired& desired = context.desired;
   if (resources::rows_seen(context.facts, catalog::logical_switch()) == nullptr ||
       context.options.scope.renewals)
     return {};
-  rows::Overlay rows = resources::northbound_rows(context.facts);
-  const bool writes = apply_to(rows, plan);
-  const network::Model model(std::move(rows), &desired);
   const network::Report& before = live_report(context);
-  const network::Environment environment = planned_environment(context);
-  const network::Report planned = writes ? run_rules(context, model, environment) : network::Report(model);
-  const network::Report& after = writes ? planned : before;
+  const network::Report& after = rows.report();
 
   std::set<std::pair<ResourceId, std::string>> shown;
   for (const RowFinding& finding : before.findings)

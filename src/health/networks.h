@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -9,6 +10,7 @@
 #include "model/look.h"
 #include "model/plan.h"
 #include "model/spec.h"
+#include "network/finding.h"
 #include "resources/context.h"
 #include "resources/placement.h"
 
@@ -28,10 +30,31 @@ std::vector<std::string> unchecked_networks(const resources::Context& context);
 /// Adds an error for each row that the running release cannot take.
 void check_networks(const resources::Context& context, Diags& diags);
 
+/// What the rules find in the live rows.
+const network::Report& live_report(const resources::Context& context);
+
+/// The live rows with a plan applied. The context and the plan's steps must outlive it.
+class PlannedRows {
+ public:
+  PlannedRows(const resources::Context& context, const Plan& plan);
+
+  const network::Model& model() const;
+  /// The rules run on first use.
+  const network::Report& report() const;
+
+ private:
+  const resources::Context& context_;
+  std::optional<network::Model> model_;  ///< nothing if the plan writes no rows
+  mutable network::Environment environment_;
+  mutable std::optional<network::Report> report_;
+};
+
 /// Runs the rules on all live rows, managed and unmanaged, with the plan applied. A finding that the plan
 /// introduces goes to `diags`, or to the plan's problems if it must not stop the plan. A problem that the
 /// plan solves is removed from it. Returns the places of the Desired::assumptions that hold, sorted.
 std::vector<Span> check_planned_rows(const resources::Context& context, Plan& plan, Diags& diags);
+std::vector<Span> check_planned_rows(const resources::Context& context, const PlannedRows& rows, Plan& plan,
+                                     Diags& diags);
 /// True for the warnings of `kiln validate` that can be among those assumptions.
 bool may_be_confirmed(std::string_view slug);
 

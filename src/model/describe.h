@@ -260,6 +260,13 @@ void describe(Visitor& visit, SafetySpec& safety) {
          .choices = {"report", "refuse", "rollback"},
          .example = "\"rollback\""},
         safety.on_failed_check);
+  visit({.name = "on-loss",
+         .doc = "What an apply or a reboot does if it would take away something that is in use, such as the "
+                "gateway of a running guest. `report`: list the loss in the plan; `refuse`: also change "
+                "nothing until `--allow-loss` accepts it.",
+         .choices = {"report", "refuse"},
+         .example = "\"refuse\""},
+        safety.on_loss);
 }
 
 template <typename Visitor>

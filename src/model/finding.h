@@ -62,13 +62,6 @@ struct Beside {
   bool operator==(const Beside&) const = default;
 };
 
-/// Ports or gateways that are in use, and that a change of the plan interrupts.
-struct Impact {
-  std::string effect;              ///< "draining n2 disconnects 2 bound ports"
-  std::vector<std::string> names;  ///< "ls1-vm2", "vm9 (unmanaged)"
-  bool operator==(const Impact&) const = default;
-};
-
 /// A change to the traffic that is admitted, in the terms of the configuration.
 struct AccessChange {
   enum class Effect {

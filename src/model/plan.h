@@ -10,6 +10,7 @@
 #include "model/condition.h"
 #include "model/finding.h"
 #include "model/look.h"
+#include "model/loss.h"
 #include "model/readiness.h"
 #include "model/release_note.h"
 #include "model/state.h"
@@ -103,6 +104,7 @@ struct Plan {
   std::string since;                           ///< an earlier commit, or ""; likewise
   std::map<std::string, Origin> origins;       ///< by step, as seen from that
   std::map<ResourceId, Origin> change_origins = {};  ///< the same by change; a deferred change has none
+  std::vector<Loss> losses = {};                     ///< not part of the id
   std::vector<Impact> impacts = {};                  ///< not part of the id
   std::vector<AccessChange> access = {};             ///< not part of the id
   /// Of the addresses in `access` and in updates of rows. Not part of the id.

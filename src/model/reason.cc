@@ -26,6 +26,8 @@ std::string_view to_string(Reason reason) {
       return "seems-lost";
     case Reason::older_commit:
       return "older-commit";
+    case Reason::harmful:
+      return "harmful";
   }
   return "unknown";
 }

@@ -21,11 +21,12 @@ enum class Reason {
   last_central,  ///< every row would go with it: nothing of the plan begins
   seems_lost,    ///< the file lacks what the deployment has, by the look of it by mistake: likewise
   older_commit,  ///< a newer one has been applied: likewise
+  harmful,       ///< it would break a protected object, a working drop or an active gateway
 };
-inline constexpr Reason kReasons[] = {Reason::not_possible, Reason::unknown,     Reason::silent_host,
-                                      Reason::not_kilns,    Reason::left_out,    Reason::no_quorum,
-                                      Reason::gate_closed,  Reason::cannot_sign, Reason::last_central,
-                                      Reason::seems_lost,   Reason::older_commit};
+inline constexpr Reason kReasons[] = {Reason::not_possible, Reason::unknown,      Reason::silent_host,
+                                      Reason::not_kilns,    Reason::left_out,     Reason::no_quorum,
+                                      Reason::gate_closed,  Reason::cannot_sign,  Reason::last_central,
+                                      Reason::seems_lost,   Reason::older_commit, Reason::harmful};
 /// Its word in plans: "gate-closed".
 std::string_view to_string(Reason reason);
 

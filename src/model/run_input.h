@@ -37,8 +37,9 @@ struct RunOptions {
   std::set<std::string> allowed_empty_includes;  ///< patterns of `include` that may match no file
   std::set<std::string> convert_without;         ///< nodes that an upgrade neither upgrades nor waits for
   std::set<std::string> rotate_without;          ///< nodes that a CA rotation skips if they are unreachable
-  std::set<std::string> reissued;  ///< fingerprints of certificates to renew before they are due
-  bool destroys = false;           ///< `kiln destroy`, which the ports of the provider do not stop
+  std::set<std::string> reissued;           ///< fingerprints of certificates to renew before they are due
+  std::vector<std::string> allowed_losses;  ///< patterns for the subjects of the losses that are accepted
+  bool destroys = false;                    ///< `kiln destroy`, which the ports of the provider do not stop
 };
 
 /// What the local journal and git say about earlier runs. The engine reads it before it plans.

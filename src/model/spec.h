@@ -115,6 +115,7 @@ struct SafetySpec {
       "keep";           ///< "keep" on their node, or "pull" a backup to kiln's machine as well
   bool strict = false;  ///< settings that OVN would ignore are errors instead of warnings
   std::string on_failed_check = "report";  ///< or "refuse", or "rollback"
+  std::string on_loss = "report";          ///< or "refuse"
   Places places;
 
   /// The severity of a finding about a setting that an earlier release accepted.
@@ -122,6 +123,7 @@ struct SafetySpec {
   /// True if the checks run on the planned rows before any is written.
   bool guards_changes() const { return on_failed_check != "report"; }
   bool rolls_back() const { return on_failed_check == "rollback"; }
+  bool refuses_losses() const { return on_loss == "refuse"; }
 };
 
 /// How the nodes come to another release of OVN.
@@ -481,7 +483,7 @@ struct Desired {
   std::vector<Diag> network_errors;
   std::vector<Assumption> assumptions;
   int defaults_version = kCurrentDefaults;
-  bool has_outdated_rows = false;  ///< kCurrentDefaults would give other rows
+  int newest_default = kFirstDefaults;  ///< the latest version of the defaults that changes its rows
   std::vector<DefaultSetting> default_settings;
 
   Mode mode() const;

@@ -78,6 +78,9 @@ struct Change {
   bool touches(const std::string& path) const;
 };
 
+/// Changes that must be deferred, each with its reason.
+using HeldChanges = std::map<ResourceId, Hindrance>;
+
 /// What differs between the two, sorted by path: what is observed and not wanted too (`to` is unset then).
 std::vector<AttributeChange> difference(const State& observed, const State& wanted);
 

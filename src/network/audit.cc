@@ -42,7 +42,6 @@ Audit audit(const ovsdb::Tables& tables) {
 
   check_unused_rows(report);
   check_overrides(report);
-  check_next_hops(report);
 
   Audit result;
   for (const auto& [name, table] : tables) result.rows += table.size();

@@ -38,6 +38,7 @@ struct RowFinding : Finding {
   const Row* prerequisite = nullptr;
   /// A plan that introduces it is carried out all the same, because the fix lies outside the plan.
   bool may_be_written = false;
+  bool is_unparsable = false;  ///< OVN cannot parse the row's match, and skips the row
 
   RowFinding& note(std::string text, const Row& at, const std::string& at_key = {});
   RowFinding& advise(std::string text);

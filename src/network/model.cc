@@ -221,19 +221,28 @@ const std::vector<const Row*>& Model::special_ports() const {
   return table(catalog::logical_switch_port()).special_ports;
 }
 
-std::vector<const Row*> Model::ports_with(const Ip& ip) const {
+std::span<const std::pair<Ip, const Row*>> Model::ports_in(const Prefix& network) const {
   auto& index = indexes_->addresses;
   if (!index) {
     index.emplace();
-    for (const Row& port : all(catalog::logical_switch_port()))
+    const std::span<const Row> ports = all(catalog::logical_switch_port());
+    index->reserve(ports.size());
+    for (const Row& port : ports) {
+      prefetch_at(ports, port);
       for (const Ip& own : ips_of(port)) index->emplace_back(own, &port);
+    }
     std::ranges::sort(*index);
     index->erase(std::ranges::unique(*index).begin(), index->end());
   }
+  const auto first =
+      std::ranges::lower_bound(*index, network.network().address, {}, &std::pair<Ip, const Row*>::first);
+  return {first, std::partition_point(first, index->end(),
+                                      [&](const auto& one) { return network.contains(one.first); })};
+}
+
+std::vector<const Row*> Model::ports_with(const Ip& ip) const {
   std::vector<const Row*> ports;
-  for (const auto& [address, port] :
-       std::ranges::equal_range(*index, ip, {}, &std::pair<Ip, const Row*>::first))
-    ports.push_back(port);
+  for (const auto& [address, port] : ports_in(Prefix::of(ip))) ports.push_back(port);
   return ports;
 }
 

@@ -67,6 +67,8 @@ class Model {
   const std::vector<const Row*>& special_ports() const;
   /// The switch ports that have this address, in the order of all(). Separate networks may use one address.
   std::vector<const Row*> ports_with(const Ip& ip) const;
+  /// The same for the addresses in a network, sorted by address.
+  std::span<const std::pair<Ip, const Row*>> ports_in(const Prefix& network) const;
   /// The links of a switch or a router.
   const std::vector<Link>& links_of(const Row& row) const;
   /// The localnet ports of a switch.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "catalog/catalog.h"
+#include "catalog/port_security.h"
 
 namespace kiln::network {
 
@@ -52,6 +53,23 @@ bool is_dynamic(const Row& port) {
   bool found = false;
   port.for_each("addresses", [&](const std::string& entry) { found = found || entry.contains("dynamic"); });
   return found;
+}
+
+std::optional<std::vector<Prefix>> allowed_networks(const Row& port) {
+  std::vector<Prefix> networks;
+  for (std::string entry :
+       (port.columns == nullptr ? catalog::port_security(*port.spec()) : port.value("port-security"))
+           .as_strings()) {
+    const std::size_t known = networks.size();
+    std::ranges::replace(entry, ',', ' ');
+    for_each_word(entry, [&](std::string_view word) {
+      // A network whose host bits are set allows only that address.
+      if (const auto written = parse_mac(word) ? std::nullopt : Prefix::parse(word))
+        networks.push_back(*written == written->network() ? *written : Prefix::of(written->address));
+    });
+    if (networks.size() == known) return std::nullopt;
+  }
+  return networks.empty() ? std::nullopt : std::optional(networks);
 }
 
 std::vector<Ip> allocated_ips(const Row& port) {

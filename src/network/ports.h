@@ -43,6 +43,8 @@ inline std::vector<std::string> address_entries(const Row& row) {
 }
 /// True if the switch port asks ovn-northd for an address.
 bool is_dynamic(const Row& port);
+/// The addresses and networks that port security lets a switch port use. Nothing if it may use any.
+std::optional<std::vector<Prefix>> allowed_networks(const Row& port);
 /// The addresses in kAllocatedKey. They stay reserved if `addresses` is edited, or holds no address.
 std::vector<Ip> allocated_ips(const Row& port);
 /// The columns that decide the addresses of a live port or router.

@@ -20,6 +20,7 @@ void check_connections(Report& report) {
                           check_routing,
                           check_switch_ports,
                           check_virtual_addresses,
+                          check_dead_ends,
                           check_dns,
                           check_health_checks,
                           check_load_balancers,

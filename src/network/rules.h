@@ -27,7 +27,7 @@ bool may_have_unmanaged_parts(const Model& model, const Row& router);
 // The single rules, in rules/.
 void check_acl_order(Report& report);
 void check_unmanaged_acls(Report& report);
-void check_next_hops(Report& report);
+void check_dead_ends(Report& report);
 void check_overrides(Report& report);
 void check_syntax(Report& report);
 void check_unused_rows(Report& report);

@@ -133,6 +133,7 @@ json frame_json(const Plan& plan, const Answers& answers) {
       {"hosts", {{"total", answers.total}, {"answered", answers.answered()}, {"silent", answers.silent}}},
       {"part", plan.part},
       {"summary", summary_json(plan)},
+      {"losses", json::array()},
       {"warnings", plan.warnings},
       {"troubles", troubles_json(plan.troubles)},
       {"beside", beside_json(plan.beside)},
@@ -143,6 +144,14 @@ json frame_json(const Plan& plan, const Answers& answers) {
                                     {"title", step.title},
                                     {"risk", to_string(step.risk)},
                                     {"irreversible", step.irreversible}});
+  for (const Loss& loss : plan.losses) {
+    json one{{"subject", loss.subject},
+             {"loses", loss.loses},
+             {"cause", loss.cause},
+             {"status", to_string(loss.status)}};
+    if (!loss.fix.empty()) one["fix"] = loss.fix;
+    frame["losses"].push_back(std::move(one));
+  }
   for (const Impact& impact : plan.impacts)
     frame["impacts"].push_back({{"effect", impact.effect}, {"names", impact.names}});
   for (const AccessChange& change : plan.access) frame["access"].push_back(access_json(change));

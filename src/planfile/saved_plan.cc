@@ -180,6 +180,10 @@ void read_findings(const Fields& fields, Plan& plan) {
     plan.troubles.push_back({read_id(one.at("resource")), one.at("host").text(), one.at("seen").text(),
                              one.at("mend").text(), Passing::soon,
                              one.has("span") ? read_span(one.at("span")) : Span{}});
+  for (const Fields& one : items("losses"))
+    plan.losses.push_back({one.at("subject").text(), one.at("loses").text(), one.at("cause").text(),
+                           one.has("fix") ? one.at("fix").text() : "",
+                           read_loss_status(one.at("status").text())});
   for (const Fields& one : items("impacts"))
     plan.impacts.push_back({one.at("effect").text(), one.at("names").texts()});
   for (const Fields& one : items("access")) plan.access.push_back(read_access(one));

@@ -15,7 +15,7 @@
 #include "planner/chassis_rollout.h"
 #include "planner/compose.h"
 #include "planner/forecast.h"
-#include "planner/impacts/impacts.h"
+#include "planner/protection.h"
 #include "planner/purge.h"
 #include "planner/security_order.h"
 #include "resources/bgp/bgp.h"
@@ -145,9 +145,6 @@ std::set<std::string> staying(const Plan& plan) {
 
 namespace {
 
-/// Changes that must stay deferred, with the reason that an earlier pass found.
-using HeldChanges = std::map<ResourceId, Hindrance>;
-
 /// The deferred database changes of `before` on nodes where `after` defers none.
 HeldChanges no_longer_deferred(const Plan& before, const Plan& after) {
   const std::set<std::string> still_staying = staying(after);
@@ -214,11 +211,10 @@ Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& r
     freed.insert(held.begin(), held.end());
     return plan_holding(known, facts, random, freed);
   }
-  if (HeldChanges more = held_for_security(plan, desired); !more.empty()) {
-    more.insert(held.begin(), held.end());
-    return plan_holding(desired, facts, random, more);
-  }
-  if (HeldChanges more = held_for_rollout(plan, context); !more.empty()) {
+  HeldChanges more = held_for_protection(plan, context);
+  if (more.empty()) more = held_for_security(plan, desired);
+  if (more.empty()) more = held_for_rollout(plan, context);
+  if (!more.empty()) {
     more.insert(held.begin(), held.end());
     return plan_holding(desired, facts, random, more);
   }
@@ -236,8 +232,9 @@ Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& r
 
 }  // namespace
 
-Result<Plan> make_plan_without_id(const RunInput& desired, const Facts& facts, Random& random) {
-  return plan_holding(desired, facts, random, {});
+Result<Plan> make_plan_without_id(const RunInput& desired, const Facts& facts, Random& random,
+                                  const HeldChanges& held) {
+  return plan_holding(desired, facts, random, held);
 }
 
 Findings findings_of(const resources::Context& context) {
@@ -253,7 +250,6 @@ void add_what_is_not_done(Plan& plan, const RunInput& desired, const Facts& fact
   std::ranges::move(findings.unchecked, std::back_inserter(plan.warnings));
   plan.later = forecast(plan, desired, facts);
   plan.beside = std::move(findings.beside);
-  plan.impacts = impacts_of(plan, context);
   plan.access = access_changes(plan, context);
   plan.address_owners = address_owners(plan, desired);
   plan.readiness = resources::readiness(context);

@@ -25,9 +25,10 @@ std::vector<Change> diff(const resources::Resources& resources, const Facts& fac
 
 /// Place, make resources, diff, ask each changed resource for its steps, put them in order. Resources that
 /// cannot be planned are deferred, and so is whatever needs them; the rest goes on. Changes whose needs form
-/// a cycle are deferred too.
+/// a cycle are deferred too, and so are those in `held`.
 /// The caller adds its warnings, and then computes the id (planner/fingerprint.h).
-Result<Plan> make_plan_without_id(const RunInput& desired, const Facts& facts, Random& random);
+Result<Plan> make_plan_without_id(const RunInput& desired, const Facts& facts, Random& random,
+                                  const HeldChanges& held = {});
 
 /// Hosts whose databases are put off: PlanningState::staying for whoever makes the plan's resources again.
 std::set<std::string> staying(const Plan& plan);

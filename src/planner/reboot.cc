@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "planner/draft.h"
+#include "planner/losses.h"
 #include "resources/central/central.h"
 #include "resources/context.h"
 #include "resources/ovs/unwanted_chassis.h"
@@ -35,6 +36,7 @@ class RebootPlanning {
     find_what_works();
     for (const HostName& name : reboot_.order) add_node(context_.node(name));
     finish_draft(reboot_.plan, desired_.cluster.name);
+    reboot_.plan.losses = losses_of_reboots(reboot_.order, context_);
     return std::move(reboot_);
   }
 

@@ -112,11 +112,16 @@ std::optional<SecurityPhases> security_phases(StepGraph& graph, const std::vecto
 }
 
 std::map<ResourceId, Hindrance> held_for_security(const Plan& plan, const Desired& desired) {
+  // An ACL whose change would do harm stays as it is, and works.
+  const auto is_whole = [](const Change& change) {
+    return change.reason == Reason::harmful && !change.waits;
+  };
   // By the port group or switch: the deferred change that leaves its ACLs incomplete.
   std::map<ResourceId, const Change*> incomplete;
   for (const Change& change : plan.changes) {
-    const RowKind* kind =
-        change.verb == Verb::defer && is_acl(change.id) ? catalog::find_row_kind(change.id.kind) : nullptr;
+    const RowKind* kind = change.verb == Verb::defer && is_acl(change.id) && !is_whole(change)
+                              ? catalog::find_row_kind(change.id.kind)
+                              : nullptr;
     if (kind != nullptr && desired.find(*kind, change.id.name) != nullptr)
       incomplete.emplace(ResourceId{kind->parent().name, std::string(change.id.parent())}, &change);
   }

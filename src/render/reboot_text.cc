@@ -5,7 +5,10 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "render/document/draw.h"
 #include "render/line.h"
+#include "render/name_ranges.h"
+#include "render/plan/risks.h"
 
 namespace kiln::render {
 
@@ -21,6 +24,8 @@ std::string reboot_text(const planner::RollingReboot& reboot, const Style& style
   if (!leaders.empty())
     text += hanging(
         "", "Database leaders hand over their leadership before they reboot: " + join(leaders, ", "), style);
+  if (!reboot.plan.losses.empty())
+    text += '\n' + draw_text(losses_section(reboot.plan.losses, kAllNames), style);
   text += '\n';
   for (const Step& step : reboot.plan.steps) text += hanging("  - ", step.host + ": " + step.title, style);
   return text;

@@ -62,6 +62,7 @@ class StatusFindings {
     if (!pending.waiting.empty()) add(kDifferences, "", "waiting: " + engine::waiting_in_short(pending));
     if (!pending.changes.empty()) add(kDifferences, "", engine::changes_in_short(pending));
     std::vector<std::string> warnings = status_.pauses;
+    if (!pending.outdated.empty()) warnings.push_back(pending.outdated);
     if (!status_.older_commit.empty()) warnings.push_back(status_.older_commit);
     if (!status_.newer_commit.empty())
       warnings.push_back("the configuration is at the newer commit " + status_.newer_commit +

@@ -41,7 +41,8 @@ Result<> CheckPlan::count_pairs(const std::vector<CheckSpec>& checks) const {
   return {};
 }
 
-Result<> CheckPlan::add(const std::vector<CheckSpec>& checks, const Testbed& testbed) {
+Result<> CheckPlan::add(const std::vector<CheckSpec>& checks, const Testbed& testbed,
+                        bool has_all_port_classes) {
   KILN_TRY(count_pairs(checks));
   // A network builds its indexes on demand, so two threads cannot share one.
   std::optional<Network> later;
@@ -57,7 +58,8 @@ Result<> CheckPlan::add(const std::vector<CheckSpec>& checks, const Testbed& tes
                                  sampler_,
                                  checks.size(),
                                  testbed.is_exhaustive(),
-                                 changed ? &*changed : nullptr};
+                                 changed ? &*changed : nullptr,
+                                 has_all_port_classes};
   for (std::size_t at = 0; at < checks.size() && !sampler_.is_full(); ++at) {
     testbed.progress()(
         {fmt::format("chose the probes for {} of {} checks", at, checks.size()), at, checks.size()});
@@ -69,8 +71,29 @@ Result<> CheckPlan::add(const std::vector<CheckSpec>& checks, const Testbed& tes
 
 Result<std::unique_ptr<CheckPlan>> CheckPlan::make(const std::vector<CheckSpec>& checks,
                                                    const Testbed& testbed, const Network* later) {
-  std::unique_ptr<CheckPlan> plan(new CheckPlan(testbed.network(), later));
-  if (const Result<> fits = plan->add(checks, testbed); !fits)
+  const Network& network = testbed.network();
+  return filled(std::unique_ptr<CheckPlan>(new CheckPlan(network, later, Distinctions({&network}))), checks,
+                testbed, false);
+}
+
+Result<std::unique_ptr<CheckPlan>> CheckPlan::make(const std::vector<CheckSpec>& checks,
+                                                   const Testbed& testbed, Distinctions distinctions) {
+  return filled(
+      std::unique_ptr<CheckPlan>(new CheckPlan(testbed.network(), nullptr, std::move(distinctions))), checks,
+      testbed, true);
+}
+
+std::vector<Probe> CheckPlan::probes_of(std::size_t check) const {
+  std::vector<Probe> probes;
+  for (std::size_t at = check == 0 ? 0 : ends_[check - 1]; at < ends_[check]; ++at)
+    probes.push_back(sampler_.probe_at(at));
+  return probes;
+}
+
+Result<std::unique_ptr<CheckPlan>> CheckPlan::filled(std::unique_ptr<CheckPlan> plan,
+                                                     const std::vector<CheckSpec>& checks,
+                                                     const Testbed& testbed, bool has_all_port_classes) {
+  if (const Result<> fits = plan->add(checks, testbed, has_all_port_classes); !fits)
     return fail(ErrorCode::failed,
                 "the checks need " + fits.error().text() +
                     ": narrow them, or run some at a time with `kiln test --check PATTERN`");

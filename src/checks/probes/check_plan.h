@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "base/error.h"
@@ -25,6 +26,10 @@ class CheckPlan {
   static Result<std::unique_ptr<CheckPlan>> make(const std::vector<CheckSpec>& checks, const Testbed& testbed,
                                                  const Network* later = nullptr);
 
+  /// The same with a probe for each class of `distinctions`, which may be those of more networks.
+  static Result<std::unique_ptr<CheckPlan>> make(const std::vector<CheckSpec>& checks, const Testbed& testbed,
+                                                 Distinctions distinctions);
+
   /// False if a sandbox has turned out to have other rows than expected.
   bool is_for(const Network& network, const Network* later) const {
     return &analysis_.network == &network && later_ == later;
@@ -32,15 +37,20 @@ class CheckPlan {
   Analysis& analysis() { return analysis_; }
   std::vector<int> source_ports() const { return distinctions_.source_ports(); }
   const Expansion& expansion(std::size_t check) const { return expansions_[check]; }
+  /// Those that are sent, and those for which they stand.
+  std::vector<Probe> probes_of(std::size_t check) const;
 
   /// Returns the probes that were sent for each check.
   Result<std::vector<std::vector<Examination>>> run(Examiner& examiner);
 
  private:
-  CheckPlan(const Network& network, const Network* later)
-      : later_(later), analysis_(network), distinctions_({&network}) {}
+  CheckPlan(const Network& network, const Network* later, Distinctions distinctions)
+      : later_(later), analysis_(network), distinctions_(std::move(distinctions)) {}
 
-  Result<> add(const std::vector<CheckSpec>& checks, const Testbed& testbed);
+  static Result<std::unique_ptr<CheckPlan>> filled(std::unique_ptr<CheckPlan> plan,
+                                                   const std::vector<CheckSpec>& checks,
+                                                   const Testbed& testbed, bool has_all_port_classes);
+  Result<> add(const std::vector<CheckSpec>& checks, const Testbed& testbed, bool has_all_port_classes);
   Result<> count_pairs(const std::vector<CheckSpec>& checks) const;
 
   const Network* later_;

@@ -364,6 +364,8 @@ std::string Distinctions::signature(const End& end, const Network& network) cons
   const auto found = network.ports().find(end.port);
   if (found == network.ports().end()) return text;
   const Port& port = found->second;
+  if (const auto number = numbers_.find({end.port, end.ip}); number != numbers_.end())
+    text += fmt::format(" #{}", number->second);
   return fmt::format("{} {} {} {} {}", text, port_traits(network, port, end.ip),
                      named_ports_.contains(port.name) ? port.name : "", end.ip.is_link_local(),
                      fmt::join(mac_.signature(port.address(end.ip).value_or(HostAddress{}).mac), ","));

@@ -79,6 +79,12 @@ class Distinctions {
   /// A copy that also separates the addresses of each prefix from all others.
   Distinctions refined(const std::vector<Prefix>& prefixes) const;
 
+  /// Also separates the ends with different numbers from each other, and from those without one.
+  void divide(std::map<End, std::size_t> numbers) {
+    numbers_ = std::move(numbers);
+    derived_.classes.clear();
+  }
+
   /// Equal for two ends that the network treats alike.
   std::size_t class_of(const End& end, const Network& network) const;
   std::vector<PortClass> port_classes(Protocol protocol, const std::vector<PortRange>& ranges) const;
@@ -127,6 +133,7 @@ class Distinctions {
   Partition udp_{16};
   std::set<std::string> named_ports_;  ///< in a match, by their name in the northbound
   std::set<std::string> named_sets_;   ///< the address sets in a match
+  std::map<End, std::size_t> numbers_;
   mutable Derived derived_;
 };
 

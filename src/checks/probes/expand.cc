@@ -364,7 +364,8 @@ class ConnectionProbes {
       return;
     }
     const auto tests_of = [&](Protocol protocol) {
-      PortTests tests = context_.is_exhaustive ? PortTests::unknown() : PortTests();
+      PortTests tests =
+          context_.is_exhaustive || context_.has_all_port_classes ? PortTests::unknown() : PortTests();
       for (const auto& [address, path] : paths) tests.add(path.port_tests(protocol));
       return tests;
     };

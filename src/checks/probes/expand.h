@@ -54,6 +54,7 @@ struct ExpansionContext {
   std::size_t checks = 1;              ///< in the run
   bool is_exhaustive = false;          ///< see TestbedOptions
   const ChangedPaths* only = nullptr;  ///< if set, connections on other paths are left out
+  bool has_all_port_classes = false;   ///< also those that the rules on a path do not tell apart
 };
 
 /// Adds the probes of a check to the sampler.

@@ -44,6 +44,7 @@ class Sampler {
   /// At least one probe of each `group` is sent.
   void add(const Probe& probe, const PairPath& path, Accepts accepts, std::size_t group = 0);
   std::size_t size() const { return entries_.size(); }
+  Probe probe_at(std::size_t number) const;
   /// True once further probes are pointless, because choose() will fail.
   bool is_full() const;
   Assumed assumed(std::size_t number) const { return entries_[number].assumed; }
@@ -77,7 +78,6 @@ class Sampler {
     Service service = {};
   };
 
-  Probe probe_at(std::size_t number) const;
   Cover::Fact fact(Kind kind, std::size_t first, std::size_t second = 0, std::size_t third = 0);
   std::uint32_t number_of(const End& end);
   std::size_t service_class(const Service& service, const PairPath& path);

@@ -28,7 +28,8 @@ CommandSpec apply_command() {
               "the configuration and that every check passes. Takes a backup first if the plan stops the "
               "last servers of a database. With `on-failed-check`, it refuses a change that breaks a check "
               "(exit code 4), or "
-              "restores the rows afterwards (exit code 11).\n\n"
+              "restores the rows afterwards (exit code 11). With on-loss = \"refuse\", it refuses a plan "
+              "with a loss that --allow-loss does not accept (exit code 4).\n\n"
               "Press Ctrl-C once to stop after the running steps, or twice to stop immediately. After an "
               "interruption or a failure (exit code 7), run `kiln apply` again to resume.\n\n"
               "FILE may be a saved plan. kiln then runs exactly the saved steps without asking. It refuses "
@@ -48,6 +49,7 @@ CommandSpec apply_command() {
                kAllowedSigners,
                kAllowOlder,
                kOnFailedCheck,
+               kAllowLoss,
                {"--allow-delete", "N", "allow N deletions, overriding [safety] max-delete", nullptr,
                 take_allow_delete},
                {"--convert-without", "NODE",

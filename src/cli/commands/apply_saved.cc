@@ -82,6 +82,7 @@ ExitCode run_apply_saved(const Arguments& arguments, World& world, Screen& scree
   if (saved->sandbox && !direct_at_sandbox(wanted->desired, saved->file, world, screen))
     return ExitCode::failed;
   if (!arguments.on_failed_check.empty()) wanted->desired.safety.on_failed_check = arguments.on_failed_check;
+  wanted->desired.options.allowed_losses = arguments.allowed_losses;
   Session session(wanted->desired, world, arguments, screen);
   SavedPlanTerminal terminal(*wanted, arguments, world, screen);
   if (!saved->sandbox)

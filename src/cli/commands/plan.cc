@@ -17,6 +17,7 @@
 #include "engine/checking/broken_checks.h"
 #include "engine/checking/rollback.h"
 #include "engine/observation/global_keys.h"
+#include "engine/safety/safeguards.h"
 #include "model/run_record.h"
 #include "model/silence.h"
 #include "planfile/plan_json.h"
@@ -82,6 +83,7 @@ ExitCode run_plan(const Arguments& arguments, World& world, Screen& screen) {
   Terminal terminal(*wanted, arguments, world, screen);
   auto planned = engine::plan_for(desired, session, terminal);
   if (!planned) return terminal.end(planned.error());
+  engine::tell_unknown_subjects(*planned, planned->plan.losses, terminal);
 
   if (!arguments.since.empty()) {
     const Result<Plan> earlier = plan_since(desired, arguments, world, screen);
@@ -181,6 +183,7 @@ CommandSpec plan_command() {
            kAllowedSigners,
            kAllowOlder,
            kOnFailedCheck,
+           kAllowLoss,
            kDiagnostics,
            kFormat,
            kMostBytes,

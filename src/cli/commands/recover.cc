@@ -30,6 +30,7 @@ ExitCode run_recover(Wanted& wanted, const Arguments& arguments, World& world, S
   if (const ExitCode code = rebuild_database(wanted, arguments, world, screen); code != ExitCode::done)
     return code;
   screen.talk("the new cluster is running; continuing with an apply\n\n");
+  wanted.desired.options.allowed_losses = {"*"};  // the recovery has its own confirmation
   const ExitCode code = converge(wanted, "apply", arguments, world, screen);
   // The recovery itself was done: what is left is an apply's.
   const bool nothing_else =

@@ -130,7 +130,7 @@ void Expansion::set_default_options(RowSpec& row, const TextMap& options) {
 }
 
 bool Expansion::has_defaults(int version) {
-  if (version > desired_.defaults_version) desired_.has_outdated_rows = true;
+  desired_.newest_default = std::max(desired_.newest_default, version);
   return version <= desired_.defaults_version;
 }
 

@@ -143,6 +143,19 @@ void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags
   if (reads_live_addresses || !monitors.empty()) desired.unexpanded = unexpanded;
 }
 
+void use_earlier_defaults(Desired& desired, int version) {
+  if (!desired.unexpanded && !desired.sources) return;
+  Desired expanded = desired.unexpanded ? desired.unexpanded->desired : decode_again(desired);
+  desired.defaults_version = expanded.defaults_version = version;
+  Diags found;
+  expand_shorthands(expanded, {}, found);
+  if (!found.has_errors()) expand(expanded, {}, found);
+  if (found.has_errors()) return;
+  take_expanded_values(desired, expanded);
+  desired.unexpanded = expanded.unexpanded;
+  desired.default_settings = std::move(expanded.default_settings);
+}
+
 void keep_live_addresses(Desired& desired, const LiveAddresses& live, Diags& diags) {
   if (desired.unexpanded ? has_live_addresses(desired, live) : has_live_macs(desired, live)) return;
   // Without shorthands, nothing depends on the MAC address of a router port.

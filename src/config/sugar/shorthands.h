@@ -28,6 +28,9 @@ void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags
 /// expands the shorthands again if that can change anything. If that fails, `desired` is unchanged.
 void keep_live_addresses(Desired& desired, const LiveAddresses& live, Diags& diags);
 
+/// Replaces the rows by those of an earlier version of the defaults.
+void use_earlier_defaults(Desired& desired, int version);
+
 /// One subnet of a switch.
 struct Subnet {
   Prefix network;

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <string>
 #include <tuple>
 
@@ -14,6 +15,25 @@
 // Settings of a subnet that are valid, but do not work together or on the release in use.
 
 namespace kiln::config {
+namespace {
+
+/// OVN answers a query to any address, but DHCP offers a resolver only with a router or `dns-servers`.
+void warn_without_resolver(Expansion& to, const RowSpec& on) {
+  const network::Row& row = to.model().at(on);
+  if (on.texts("subnet").empty() || !to.model().links_of(row).empty() || !on.texts("dns-servers").empty() ||
+      !row.entry("dhcp-options", "dns_server").empty() ||
+      !row.entry("dhcpv6-options", "dns_server").empty() ||
+      std::ranges::all_of(to.desired().rows_in(on, catalog::logical_switch_port()), &RowSpec::generated))
+    return;
+  to.diags()
+      .warning(
+          "no-resolver", on.places.at("subnet"),
+          fmt::format("guests on switch `{}` get no resolver, so the DNS names of its ports do not resolve",
+                      on.name))
+      .help = "set `router` or `dns-servers` on the switch, or dns = false if its guests need no names";
+}
+
+}  // namespace
 
 bool has_dns_options(const std::string& release) {
   return version_numbers(release) >= version_numbers("24.03");
@@ -61,6 +81,7 @@ void warn_about_unused_keys(Expansion& to) {
                    "DHCP server " + text + " is not an IPv4 address")
             .help = "remove it; DHCPv6 is link-local, and needs no entry";
     const bool has_dhcp = on.flag("dhcp");
+    if (has_dhcp && on.flag("dns")) warn_without_resolver(to, on);
     for (const auto& [key, is_used, cause] :
          {std::tuple("dhcp-options", has_dhcp, "dhcp = false"),
           std::tuple("dhcpv6-options", has_dhcp, "dhcp = false"),

@@ -23,7 +23,8 @@ Result<std::vector<StepReport>> results_before(const LiveRows& rows, const Desir
                                                const std::vector<std::size_t>& positions, Session& session);
 
 /// Runs the checks on a sandbox copy of the live rows with the plan applied, and returns those that do not
-/// pass there. One that was applied before and does no better on the live rows is `skipped`. The error is
+/// pass there, or that need a loss which is not accepted. Harmful changes count although they are deferred.
+/// One that was applied before and does no better on the live rows is `skipped`. The error is
 /// `not_found` if this machine lacks a suitable OVN.
 Result<std::vector<StepReport>> broken_checks(const Planned& planned, Session& session);
 

@@ -21,6 +21,8 @@ std::expected<RebootReport, Refusal> reboot_nodes(const Scope& scope, const RunI
   const planner::RollingReboot reboot = make_plan();
   if (auto refusal = refusal_with(reboot.refusals, kHeading)) return std::unexpected(std::move(*refusal));
   observer.show_reboot(reboot);
+  tell_unknown_subjects(*planned, reboot.plan.losses, observer);
+  if (auto refusal = check_losses(reboot.plan)) return std::unexpected(std::move(*refusal));
   const auto recheck_nodes = [&]() -> std::optional<Refusal> {
     const bool moved = session.lease() && session.lease()->moved_since(planned->facts);
     if (!moved && policy.approved && !observer.has_asked()) return std::nullopt;

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -21,14 +23,17 @@
 #include "model/fact.h"
 #include "model/id.h"
 #include "model/run_input.h"
+#include "network/address_owners.h"
 #include "network/model.h"
 #include "network/ports.h"
+#include "network/recipes/subnet_options.h"
 #include "ovsdb/prefetch.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
 #include "resources/placement.h"
 #include "resources/resources.h"
+#include "resources/rows/hold.h"
 #include "resources/rows/owned.h"
 
 namespace kiln::engine {
@@ -51,6 +56,11 @@ void add_live_ips(const resources::Context& context, config::LiveAddresses& live
     for (const Uuid& member : ovsdb::column(switches.at(*uuid), "ports").as_uuids())
       if (const auto port = ports.find(member); port != ports.end())
         for (const Ip& ip : kept_ips(port->second)) live.on_switch[name].insert(ip);
+    if (on.text("physnet").empty()) continue;
+    const network::Model& model = resources::live_model(context);
+    const network::Row& row = *model.find(*on.kind, *uuid);
+    for (const network::AddressUse& use : address_owners(model, row))
+      if (use.on != &row && !use.is_mac()) live.on_switch[name].insert(use.ip());
   }
   for (const auto& [key, port] : context.desired.rows_of(catalog::logical_switch_port())) {
     if (network::allocation_of(port).ips.empty()) continue;
@@ -121,6 +131,23 @@ std::array<const RowKind*, 4> addressed_kinds() {
           &catalog::logical_router_port()};
 }
 
+/// By generated set of DNS records: those that protected ports have in its live row.
+std::map<std::string, TextMap> names_of_protected_ports(const resources::Context& context) {
+  std::map<std::string, TextMap> names;
+  std::set<std::string> words;
+  for (const Uuid& port : resources::protected_ports(context))
+    for (const Ip& ip : ips_of(*resources::live_model(context).find(catalog::logical_switch_port(), port)))
+      words.insert({ip.text(), network::reverse_dns_name(ip)});
+  if (words.empty()) return names;
+  for (const auto& [key, zone] : context.desired.rows_of(catalog::dns()))
+    if (const network::Row* live =
+            zone.generated ? resources::live_model(context).find(*zone.kind, key) : nullptr)
+      for (const auto& [name, value] : live->map("records"))
+        if (words.contains(name) || words.contains(value.substr(0, value.find(' '))))
+          names[key][name] = value;
+  return names;
+}
+
 }  // namespace
 
 std::vector<Probe> address_probes() {
@@ -134,10 +161,12 @@ void keep_addresses(RunInput& desired, const Facts& facts, Diags& diags, Precede
   if (!has_shorthands && desired.rows_of(catalog::logical_router_port()).empty()) return;
   for (const RowKind* kind : addressed_kinds())
     if (resources::rows_seen(facts, *kind) == nullptr) return;
+  std::map<std::string, TextMap> names;
   config::LiveAddresses live{.overrides_pins = precedence == Precedence::live};
   {
     const resources::Placement placement = resources::widest(desired);
     const resources::Context context(desired, placement, facts);
+    names = names_of_protected_ports(context);
     if (desired.unexpanded) add_live_ips(context, live);
     add_live_macs(context, catalog::logical_router_port(), live);
     if (has_shorthands)
@@ -145,6 +174,8 @@ void keep_addresses(RunInput& desired, const Facts& facts, Diags& diags, Precede
         add_live_macs(context, *kind, live);
   }
   config::keep_live_addresses(desired, live, diags);
+  for (auto& [zone, records] : names)
+    std::get<TextMap>(desired.row(catalog::dns(), zone)["records"]).merge(records);
 }
 
 RunInput with_kept_addresses(RunInput desired, Seams& seams, const Limits& limits) {

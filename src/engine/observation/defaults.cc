@@ -10,10 +10,14 @@
 #include "base/version.h"
 #include "catalog/catalog.h"
 #include "config/sugar/shorthands.h"
+#include "engine/observation/addresses.h"
+#include "engine/observation/global_keys.h"
 #include "health/networks.h"
+#include "model/run_record.h"
 #include "network/filters.h"
 #include "network/model.h"
 #include "ovsdb/value.h"
+#include "planner/planner.h"
 #include "resources/context.h"
 #include "resources/ids.h"
 #include "resources/nb/rows.h"
@@ -42,8 +46,12 @@ bool is_set_by_another(const resources::Context& context, const DefaultSetting& 
   const std::optional<Uuid> uuid = resources::row_of(context, *spec);
   if (!uuid) return false;
   const ovsdb::Row& row = rows->rows().at(*uuid);
-  return ovsdb::column(row, "options").find(setting.option) != nullptr &&
-         std::ranges::count(split(rows::seen_note(row), ' '), "options:" + setting.option) == 0;
+  const auto is_unmanaged = [&](const std::string& option) {
+    return ovsdb::column(row, "options").find(option) != nullptr &&
+           std::ranges::count(split(rows::seen_note(row), ' '), "options:" + option) == 0;
+  };
+  return is_unmanaged(setting.option) ||
+         (setting.option == "gateway_mtu_bypass" && is_unmanaged("gateway_mtu"));
 }
 
 std::vector<DefaultSetting> unfit_defaults(const RunInput& desired, const Facts& facts, Diags& diags) {
@@ -84,6 +92,24 @@ std::set<ResourceId> fit_defaults(RunInput& desired, const Facts& facts, Diags& 
                     [](const auto& value) { return value.first->field.name == "options"; });
   }
   return waiting;
+}
+
+std::set<ResourceId> outdated_rows(const Plan& plan, const RunInput& desired, const Facts& facts,
+                                   Random& random) {
+  const int applied = applied_defaults(read_run_records(global_key_in(facts, desired, kRunsKey)));
+  if (plan.changes.empty() || applied >= desired.newest_default) return {};
+  RunInput earlier = desired;
+  config::use_earlier_defaults(earlier, applied);
+  Diags reported_by_caller;
+  keep_addresses(earlier, facts, reported_by_caller);
+  fit_defaults(earlier, facts, reported_by_caller);
+  const Result<Plan> then = planner::make_plan_without_id(earlier, facts, random);
+  std::set<ResourceId> rows;
+  for (const Change& change : plan.changes)
+    if (then && catalog::find_row_kind(change.id.kind) != nullptr &&
+        !std::ranges::binary_search(then->changes, change.id, {}, &Change::id))
+      rows.insert(change.id);
+  return rows;
 }
 
 }  // namespace kiln::engine

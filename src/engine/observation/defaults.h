@@ -5,6 +5,7 @@
 #include "base/diag.h"
 #include "model/fact.h"
 #include "model/id.h"
+#include "model/plan.h"
 #include "model/run_input.h"
 
 namespace kiln::engine {
@@ -13,5 +14,9 @@ namespace kiln::engine {
 /// row, or that would close a switch. Returns the rows that a new or converted database may get more defaults
 /// for.
 std::set<ResourceId> fit_defaults(RunInput& desired, const Facts& facts, Diags& diags);
+
+/// The changes of the plan that only bring the rows of an earlier release up to the current defaults.
+std::set<ResourceId> outdated_rows(const Plan& plan, const RunInput& desired, const Facts& facts,
+                                   Random& random);
 
 }  // namespace kiln::engine

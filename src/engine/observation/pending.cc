@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "engine/observation/defaults.h"
 #include "engine/observation/former_nodes.h"
 #include "health/host_checks.h"
 #include "health/networks.h"
@@ -77,7 +78,13 @@ Pending pending(const RunInput& desired, const Facts& facts, Random& random, con
   }
   const std::map<HostName, std::string> silent = silent_nodes(desired, facts);
   for (const auto& [name, why] : silent) pending.unseen.push_back(name);
+  const std::set<ResourceId> outdated = outdated_rows(*plan, desired, facts, random);
+  if (!outdated.empty())
+    pending.outdated = "this version of kiln has new defaults for " +
+                       count_of(outdated.size(), "row", "rows") +
+                       ": review them with `kiln plan`, then run `kiln apply`";
   for (const Change& change : plan->changes) {
+    if (outdated.contains(change.id)) continue;
     if (resources::is_only_commit(change)) continue;  // a new one need not change anything
     if (!desired.network_errors.empty() && change.id == resources::provider_id(change.host))
       continue;  // its files list the networks

@@ -25,6 +25,8 @@ struct Pending {
   /// Changes that wait for a known condition, such as the rest of an upgrade: "schema/nb: …".
   std::vector<std::string> waiting = {};
   std::vector<Span> confirmed = {};  ///< see health::check_planned_rows()
+  /// A note about the rows that are as an earlier release wrote them, or "". They are not in `changes`.
+  std::string outdated = {};
 
   bool none() const {
     return changes.empty() && unknown.empty() && waiting.empty() && errors.empty() && unseen.empty();

@@ -3,10 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
+#include <ranges>
 
+#include "base/quote.h"
+#include "base/text.h"
 #include "base/visible_text.h"
+#include "catalog/catalog.h"
 #include "engine/credentials/authority_store.h"
 #include "model/revision.h"
+#include "network/finding.h"
 #include "planner/budget.h"
 #include "resources/nb/deployment.h"
 
@@ -41,6 +47,47 @@ std::optional<Refusal> check_budget(const Plan& plan, const Desired& desired, st
     text += "\n  - " + found.lost[at].text();
   if (found.lost.size() > kShown) text += fmt::format("\n  and {} more", found.lost.size() - kShown);
   return Refusal{.ending = Ending::refused, .text = text, .deletions = found.lost.size()};
+}
+
+std::optional<Refusal> check_losses(const Plan& plan) {
+  if (auto refusal = refusal_for(plan, Reason::harmful)) {
+    refusal->text = "the saved plan must not change " + refusal->text + "\nrun `kiln plan` again";
+    return refusal;
+  }
+  constexpr std::size_t kShown = 10;
+  std::vector<std::string> lines;
+  std::vector<std::string> subjects;
+  for (const Loss& loss : plan.losses) {
+    if (loss.status != Loss::Status::refused) continue;
+    if (lines.size() < kShown) lines.push_back(loss.text());
+    subjects.push_back(loss.subject);
+  }
+  if (subjects.size() > kShown) lines.push_back(fmt::format("and {} more", subjects.size() - kShown));
+  std::optional<Refusal> refusal =
+      refusal_with(lines, "the plan has " + count_of(subjects.size(), "loss that is", "losses that are") +
+                              " not accepted");
+  if (refusal) refusal->losses = std::move(subjects);
+  return refusal;
+}
+
+void tell_unknown_subjects(const Planned& planned, const std::vector<Loss>& losses, Observer& observer) {
+  const RunInput& desired = planned.desired;
+  std::vector<std::string> subjects;
+  std::ranges::transform(losses, std::back_inserter(subjects), &Loss::subject);
+  // A port without a loss can still be released from the checks.
+  const bool guards_connections =
+      desired.safety.refuses_losses() && desired.safety.guards_changes() && !desired.checks.empty();
+  for (const std::string& pattern : desired.options.allowed_losses) {
+    const auto is_named = [&](const std::string& subject) { return names_subject(pattern, subject); };
+    if (pattern == "*" || std::ranges::any_of(subjects, is_named) ||
+        (guards_connections &&
+         std::ranges::any_of(desired.rows_of(catalog::logical_switch_port()) | std::views::keys, is_named)))
+      continue;
+    const std::string near = network::nearest(pattern, subjects);
+    observer.tell(visible_text("warning: --allow-loss " + quote(pattern) +
+                               " accepts nothing, because no loss has that subject" +
+                               (near.empty() ? "" : "; did you mean " + near + '?')));
+  }
 }
 
 std::optional<Refusal> check_history(const Plan& plan) {

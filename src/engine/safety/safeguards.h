@@ -23,6 +23,11 @@ std::optional<Refusal> check_last_central(const Plan& plan);
 /// The deletion budget: what the file no longer has is deleted only up to [safety] max-delete or `allowed`.
 std::optional<Refusal> check_budget(const Plan& plan, const Desired& desired, std::size_t allowed);
 
+/// No loss is refused, and a saved plan has no change that would be deferred as harmful now.
+std::optional<Refusal> check_losses(const Plan& plan);
+/// Warns of each value of --allow-loss that accepts nothing.
+void tell_unknown_subjects(const Planned& planned, const std::vector<Loss>& losses, Observer& observer);
+
 /// What was applied last is no newer commit than the file's, unless that is meant.
 std::optional<Refusal> check_history(const Plan& plan);
 

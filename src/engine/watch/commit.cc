@@ -98,7 +98,7 @@ std::optional<RunInput> load_watched(const Desired& checkout, const std::string&
   };
   const auto load = [&](const std::string& id, int defaults_version) {
     Result<RunInput> wanted = clone.load(id, defaults_version);
-    if (wanted && wanted->has_outdated_rows)
+    if (wanted && wanted->newest_default > defaults_version)
       watched.notes.emplace_back(
           "this version of kiln has new defaults for the logical networks: review them with `kiln plan`, "
           "then run "

@@ -104,7 +104,7 @@ class WatchPass {
     KILN_TRY_ASSIGN(TextMap keys, keys_.read());
     const BarredCommits barred{
         {rolled_back_commit(keys[kRolledBackKey]), "it broke a check and was rolled back"},
-        {memory_.refused, "it would break a check"}};
+        {memory_.refused, "it would break a check, or has a loss that is not accepted"}};
     wanted_ = load_watched(checkout_, keys[resources::kCommitKey], keys[resources::kCommitPatchesKey],
                            applied_defaults(read_run_records(keys[kRunsKey])), barred, watcher_, watched_);
     if (!wanted_) return {};
@@ -197,7 +197,8 @@ class WatchPass {
                                                        ? "the plan needs manual approval"
                                                        : join(split(run.refusal->text, '\n'), " ")));
     if (run.refusal && run.ending == Ending::refused) {
-      if (run.refusal->breaks_checks && is_new_commit_) memory_.refused = watched_.commit;
+      if ((run.refusal->breaks_checks || !run.refusal->losses.empty()) && is_new_commit_)
+        memory_.refused = watched_.commit;
       if (!is_new_commit_) renew_only();
     }
     if (!run.report) return {};
@@ -248,8 +249,9 @@ class WatchPass {
             watched_.stands_by()
                 ? "another watcher is active; this watcher takes over when the other has been inactive for " +
                       checkout_.watch.take_over_after
-            : memory_.refused == watched_.commit ? "the commit would break a check"
-                                                 : "the next pass tries again";
+            : memory_.refused == watched_.commit
+                ? "the commit would break a check, or has a loss that is not accepted"
+                : "the next pass tries again";
       if (!one.is_contested || ++asked > 5) continue;
       const std::string writer =
           last_writer(one.change, checkout_, session_->seams().transport, session_->limits().look_timeout);

@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "catalog/dhcp_option_types.h"
 #include "match/lexer.h"
+#include "network/host_settings.h"
 #include "network/prefetch.h"
 #include "network/rules.h"
 
@@ -126,6 +127,21 @@ void check_netmask(const Row& set, Report& report) {
       .advise("remove `netmask`, or change the subnet");
 }
 
+/// A client that gets classless routes ignores the option `router` (RFC 3442).
+void check_default_route(const Row& set, Report& report) {
+  if (set.option("classless_static_route").empty()) return;
+  const Offer offer = dhcp_offer(set);
+  const auto is_default = [](const HostRoute& route) { return route.prefix.length == 0; };
+  if (!offer.router || std::ranges::any_of(offer.routes, is_default)) return;
+  report
+      .warning(
+          "no-default-route", set, "options.classless_static_route",
+          fmt::format("guests that get the classless routes of `{}` ignore its gateway {}, and so have no "
+                      "default route",
+                      set.label(), offer.router->text()))
+      .advise(fmt::format("add \"0.0.0.0/0, {}\" to the routes", offer.router->text()));
+}
+
 /// An incomplete set does no harm until a port uses it.
 void check_required_dhcp_options(const Row& set, bool v6, bool used, Report& report) {
   const TextMap required = v6 ? TextMap{{"server_id", "\"02:00:00:00:00:01\""}}
@@ -232,6 +248,7 @@ void check_dhcp(Report& report) {
     const bool v6 = set.text("cidr").contains(':');
     check_dhcp_options(set, v6, report);
     if (!v6) check_netmask(set, report);
+    if (!v6) check_default_route(set, report);
     check_required_dhcp_options(set, v6, used.contains(&set), report);
   }
 }

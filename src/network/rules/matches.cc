@@ -66,11 +66,13 @@ class MatchSets {
     if (!parsed.expression) return;
     // ovn-northd puts the match of an ACL in parentheses, and the comment hides the closing one. OVN 23.03
     // omits them on switches without stateful ACLs.
-    if (catalog::is_acl(*row.kind) && parsed.open_comment)
+    if (catalog::is_acl(*row.kind) && parsed.open_comment) {
       report(row, {.kind = match::Problem::Kind::unverified,
                    .range = *parsed.open_comment,
                    .message = "`//` comment at the end",
                    .help = "write it as `/* … */`; most OVN releases ignore this ACL"});
+      report_.findings.back().is_unparsable = true;
+    }
     for (const match::Problem& lost : match::lost_tests(*parsed.expression))
       report_.warning("ineffective-match", row, "match", lost.message + " in " + match_of(row))
           .advise(lost.help)
@@ -93,7 +95,8 @@ class MatchSets {
         report_
             .missing("bad-match", row, "match", "",
                      fmt::format("OVN {} has no field `{}`{}", release_, leaf.field, so_it_is_ignored(row)))
-            .advise("use a field that ovn-sb(5) of that release lists under Logical_Flow");
+            .advise("use a field that ovn-sb(5) of that release lists under Logical_Flow")
+            .is_unparsable = true;
       for (const match::Constant& constant : leaf.constants) check_constant(row, leaf, constant);
     }
   }
@@ -128,6 +131,7 @@ class MatchSets {
                   row, "match", message);
     finding.advise(problem.help).range = problem.range;
     finding.may_be_written = true;  // validation has reported it, and refuses it if that is asked for
+    finding.is_unparsable = is_error;
     if (is_error)
       finding.unhealthy("the match is invalid (" + problem.message + ')' + so_it_is_ignored(row),
                         problem.help.empty() ? "correct the match" : problem.help);
@@ -206,6 +210,7 @@ class MatchSets {
             sets_.contains(name + "_ip4") ? name + "_ip4" : nearest(name, names),
             fmt::format("define it as [{}.{}]", is_group ? "port-groups" : "address-sets", constant.name)))
         .range = constant.range;
+    report_.findings.back().is_unparsable = true;
   }
 
   Report& report_;

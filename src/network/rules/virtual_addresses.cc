@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "network/prefetch.h"
+#include "network/address_owners.h"
 #include "network/rules.h"
 #include "network/translations.h"
 
@@ -46,6 +46,21 @@ class VirtualAddresses {
     }
   }
 
+  /// A router answers ARP for its VIPs on the whole physical network, where others may have the address.
+  void check_segments() {
+    for (const Row& first : model_.all(catalog::logical_switch())) {
+      const std::vector<const Row*>& segment = model_.segment_of(first);
+      if (segment.size() < 2 || segment.front() != &first) continue;
+      std::multimap<Ip, AddressUse> uses;
+      for (const AddressUse& use : address_owners(model_, first))
+        if (!use.is_mac()) uses.emplace(use.ip(), use);
+      for (const Row* on : segment)
+        for (const Link& link : model_.links_of(*on))
+          for (const Prefix& network : networks_of(*link.router_port))
+            for (const Translation* vip : index_.vips_in(network, {&link.router()})) claim(*vip, link, uses);
+    }
+  }
+
   void check_address(const Row& row, const char* key, const Ip& address) {
     if (row.kind == &catalog::logical_switch_port() ? row.text("type") == "router"
                                                     : !without_port_.contains(address))
@@ -79,6 +94,26 @@ class VirtualAddresses {
   }
 
  private:
+  void claim(const Translation& vip, const Link& link, std::multimap<Ip, AddressUse>& uses) {
+    const Ip& ip = vip.outer.ip;
+    for (auto [at, end] = uses.equal_range(ip); at != end; ++at)
+      // Kubernetes gives one load balancer to the routers of all nodes.
+      if (const AddressUse& use = at->second; use.on != link.on && use.owner != &link.router() &&
+                                              use.row != vip.row && link.router().option("chassis").empty()) {
+        report_
+            .warning("duplicate-ip", *vip.row, "vips." + vip.name,
+                     fmt::format("{} and {} have the same IP {} on physical network `{}`", use.row->subject(),
+                                 vip.row->subject(), ip.text(),
+                                 physnet_of(*model_.localnets_of(*link.on).front())))
+            .about(ip.text())
+            .note("first used here, by `" + use.row->label() + '`', *use.row, use.key)
+            .advise("give one of them another address");
+        return;
+      }
+    const auto family = ip.v6 ? AddressUse::Family::ipv6 : AddressUse::Family::ipv4;
+    uses.emplace(ip, AddressUse{ip.value, family, vip.row, "vips", &link.router(), link.on});
+  }
+
   /// A VIP with a port takes only that port of the address. That is the usual way to forward a port of a
   /// router, and a switch port that nothing is plugged into is the usual way to answer ARP for a VIP.
   bool is_in_use(const Row& row, const Row& balancer) const {
@@ -111,11 +146,11 @@ void check_virtual_addresses(Report& report) {
   if (report.model.all(catalog::load_balancer()).empty()) return;
   VirtualAddresses vips(report);
   vips.check_duplicates();
-  const std::span<const Row> ports = report.model.all(catalog::logical_switch_port());
-  for (const Row& port : ports) {
-    prefetch_at(ports, port);
-    for (const Ip& ip : ips_of(port)) vips.check_address(port, "addresses", ip);
-  }
+  vips.check_segments();
+  std::set<std::pair<const Row*, Ip>> ports;
+  for (const Translation& vip : report.model.translations().all())
+    for (const auto& [ip, port] : report.model.ports_in(Prefix::of(vip.outer.ip))) ports.emplace(port, ip);
+  for (const auto& [port, ip] : ports) vips.check_address(*port, "addresses", ip);
   for (const Row& rule : report.model.all(catalog::nat()))
     if (const auto ip = Ip::parse(rule.text("external-ip"))) vips.check_address(rule, "external-ip", *ip);
   for (const Row& port : report.model.all(catalog::logical_router_port()))

@@ -151,6 +151,8 @@ class RowReview {
       add_attributes(kind, change);
     else if (creation_opens(kind, change))
       add_creation(kind, change);
+    else if (&kind == &catalog::static_route())
+      add_discard(change);
     else if (&kind == &catalog::logical_switch_port())
       add_unsecured_port(change);
   }
@@ -255,6 +257,15 @@ class RowReview {
     const auto [routes, is_new] = routes_.try_emplace(change.shorthand, review_.found.size());
     if (is_new) review_.add(change.shorthand, "routes", change.span);
     review_.found[routes->second].after.push_back(spec->text("ip-prefix"));
+  }
+
+  void add_discard(const Change& change) {
+    const RowKind& kind = catalog::static_route();
+    if (verb_of_parent(kind, change) == Verb::create || !change.shorthand.empty() ||
+        desired_.find(kind, change.id.name) == nullptr)
+      return;
+    add_creation(kind, change);
+    review_.found.back().effect = AccessChange::Effect::closes;
   }
 
   /// A new port that may use the addresses of the ports that are there already.

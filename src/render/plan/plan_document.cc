@@ -68,13 +68,14 @@ class PlanBuilder {
   [[nodiscard]] Document build(const Figure& picture) const {
     Document document = frame();
     Sections& sections = document.sections;
+    const std::size_t most_names = room_ == PlanRoom::comment ? kMostNamesInComment : kAllNames;
+    sections.push_back(losses_section(plan_.losses, most_names));
     sections.push_back(totals());
     sections.push_back(access("Admits more traffic", AccessChange::Effect::opens));
     if (options_.broken != nullptr) sections.push_back(broken_checks_section(*options_.broken, style_));
     sections.push_back(warnings_section(plan_.warnings));
     sections.push_back(troubles_section(plan_.troubles));
-    sections.push_back(
-        risks_section(plan_, answers_, room_ == PlanRoom::comment ? kMostNamesInComment : kAllNames));
+    sections.push_back(risks_section(plan_, answers_, most_names));
     sections.push_back(access("Admits less traffic", AccessChange::Effect::closes));
     sections = std::move(sections) + reachability();
     sections.push_back({.title = "Deferred", .blocks = {deferred()}});
@@ -118,6 +119,7 @@ class PlanBuilder {
     std::string text =
         plan_.empty() ? "nothing to change" : count_of(plan_.changes.size() - deferred, "change", "changes");
     if (deferred > 0) text += fmt::format(", {} deferred", deferred);
+    if (!plan_.losses.empty()) text += ", " + count_of(plan_.losses.size(), "loss", "losses");
     if (!plan_.troubles.empty())
       text += ", " + count_of(plan_.troubles.size(), "health problem", "health problems");
     return text;

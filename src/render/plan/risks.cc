@@ -55,23 +55,54 @@ void add_risky_steps(const Plan& plan, std::vector<RiskGroup>& groups) {
     groups.push_back({at->second.heading, merge_rows(at->second.rows)});
 }
 
-/// "draining n2 disconnects 2 bound ports: ls1-vm2, vm9 (unmanaged)"
-std::string impact_text(const Impact& impact, std::size_t most_names) {
-  std::vector<std::string> names = impact.names;
-  if (names.size() > most_names) {
-    names.resize(most_names);
-    names.push_back("and " + std::to_string(impact.names.size() - most_names) + " more");
+std::string few_names(std::vector<std::string> names, std::size_t most) {
+  if (const std::size_t total = names.size(); total > most) {
+    names.resize(most);
+    names.push_back("and " + std::to_string(total - most) + " more");
   }
-  return impact.effect + ": " + join(names, ", ");
+  return join(names, ", ");
 }
 
 }  // namespace
 
+Section losses_section(const std::vector<Loss>& losses, std::size_t most_names) {
+  std::map<std::string, std::size_t> positions;
+  std::vector<std::pair<const Loss*, std::vector<std::string>>>
+      groups;  // of losses that differ only in the subject
+  std::vector<std::string> refused;
+  for (const Loss& loss : losses) {
+    const std::string key =
+        join({loss.loses, loss.cause, loss.fix, std::string(to_string(loss.status))}, "\n");
+    const auto [at, is_new] = positions.try_emplace(key, groups.size());
+    if (is_new) groups.emplace_back().first = &loss;
+    groups[at->second].second.push_back(loss.subject);
+    if (loss.status == Loss::Status::refused) refused.push_back(loss.subject);
+  }
+  List list;
+  for (const auto& [loss, subjects] : groups) {
+    ListItem& item = list.items.emplace_back(ListItem{
+        .label = "! ",
+        .text = one_line(few_names(subjects, most_names) + (subjects.size() == 1 ? " loses " : " lose ") +
+                         loss->loses + ": " + loss->cause),
+        .tone = Tone::bad});
+    if (loss->status == Loss::Status::accepted) item.text += " (accepted)";
+    if (loss->status == Loss::Status::deferred) item.text += " (avoided: the change is deferred)";
+    if (!loss->fix.empty()) item.below.push_back({.text = one_line(loss->fix), .indent = 6});
+  }
+  if (!refused.empty())
+    list.items.push_back(
+        {.text = one_line("kiln refuses these losses unless it gets" + options_to_accept(refused))});
+  return {.title = "Losses (in use now, and taken away)", .blocks = {std::move(list)}, .tone = Tone::bad};
+}
+
 Section risks_section(const Plan& plan, const Answers& answers, std::size_t most_names) {
   std::vector<RiskGroup> groups;
-  if (!plan.impacts.empty()) groups.push_back({"Interrupts ports and gateways that are in use", {}});
-  for (const Impact& impact : plan.impacts)
-    groups.back().rows.push_back({{kCluster}, one_line(impact_text(impact, most_names))});
+  if (!plan.impacts.empty() && plan.losses.empty()) {
+    groups.push_back({"Interrupts ports and gateways that are in use", {}});
+    for (const Impact& impact : plan.impacts)
+      groups.back().rows.push_back(
+          {{kCluster}, one_line(impact.effect + ": " + few_names(impact.names, most_names))});
+  }
   add_lost_resources(plan, Verb::remove, "Deletes", most_names, groups);
   add_lost_resources(plan, Verb::replace, "Replaces", most_names, groups);
   add_risky_steps(plan, groups);

@@ -1,3 +1,5 @@
+#include <set>
+
 #include "resources/rows/hold.h"
 
 #include "catalog/catalog.h"
@@ -5,6 +7,7 @@
 #include "resources/nb/rows.h"
 #include "resources/ovs/plugged.h"
 #include "resources/rows/owned.h"
+#include "rows/owner.h"
 
 namespace kiln::resources {
 
@@ -30,15 +33,32 @@ std::string why_it_stays(const Context& context, const RowKind& kind, const std:
   return found == held.end() ? "" : found->second + ": deleting the port would disconnect it";
 }
 
+std::vector<Uuid> protected_ports(const Context& context) {
+  const RowKind& kind = catalog::logical_switch_port();
+  const RowsSeen* rows = rows_seen(context.facts, kind);
+  const RowsSeen* switches = rows_seen(context.facts, kind.parent());
+  std::vector<Uuid> ports;
+  if (rows == nullptr || switches == nullptr) return ports;
+  std::set<Uuid> in_protected_switch;
+  for (const auto& [key, uuid] : rows_in(context, kind.parent()).unwanted)
+    if (const ovsdb::Row& on = switches->rows().at(uuid); rows::is_protected(on))
+      for (const Uuid& port : column(on, kind.held_in).as_uuids()) in_protected_switch.insert(port);
+  for (const auto& [key, uuid] : rows_in(context, kind).unwanted)
+    if (rows::is_protected(rows->rows().at(uuid)) || in_protected_switch.contains(uuid))
+      ports.push_back(uuid);
+  return ports;
+}
+
 std::map<Uuid, std::string> ports_that_stay(const Context& context) {
   const RowKind& kind = catalog::logical_switch_port();
   const RowsSeen* rows = rows_seen(context.facts, kind);
   std::map<Uuid, std::string> ports;
-  if (rows == nullptr || ports_in_use(context).out_of_reach.empty()) return ports;
-  for (const auto& [key, uuid] : rows_in(context, kind).unwanted) {
-    const std::string name = column(rows->rows().at(uuid), "name").as_string().value_or("");
-    if (std::string why = why_it_stays(context, kind, name); !why.empty()) ports[uuid] = std::move(why);
-  }
+  if (rows == nullptr) return ports;
+  for (const auto& [key, uuid] : rows_in(context, kind).unwanted)
+    if (std::string why = why_it_stays(context, kind, text_in(rows->rows().at(uuid), "name")); !why.empty())
+      ports[uuid] = std::move(why);
+  for (const Uuid& port : protected_ports(context))
+    ports.emplace(port, "port " + text_in(rows->rows().at(port), "name") + " is protected");
   return ports;
 }
 

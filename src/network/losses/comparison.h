@@ -1,0 +1,106 @@
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "network/losses/losses.h"
+#include "network/ways.h"
+
+/// What the files that find losses share. `old` is a row of the earlier version, and `now` one of the later.
+
+namespace kiln::network {
+
+/// Switches and routers of the earlier version that are connected to each other.
+struct Region {
+  std::vector<const Row*> members;
+  bool is_in_use = false;  ///< it has a guest or an active gateway
+  /// One address of each IP version from each switch, with its guest's port.
+  std::optional<std::vector<std::pair<Ip, const Row*>>> samples = {};
+};
+
+/// A destination that a router no longer reaches.
+struct LostWay {
+  std::string what;  ///< "its next hop 203.0.113.1"
+  std::string cause;
+  const Row* port;  ///< by which packets left the router
+};
+
+class Comparison {
+ public:
+  Comparison(const Version& earlier, const Version& later, const Usage& given);
+
+  const Version& before;
+  const Version& after;
+  const Usage& usage;
+  Ways old_ways{before.model};
+  Ways new_ways{after.model};
+  Losses found;
+  std::set<const Row*> cut_off;  ///< the ports that have lost their binding, an address or their gateway
+
+  /// The same row in the later version, or null.
+  const Row* later(const Row& old) const { return after.model.find(*old.kind, old.uuid); }
+  /// The rows that are updated, moved or deleted, and those that refer to one.
+  const std::set<const Row*>& changed() const { return changed_; }
+  bool have_chassis_changed() const { return have_chassis_changed_; }
+  /// The regions in use in which anything has changed.
+  std::vector<Region*> changed_regions();
+  Region& region_of(const Row& old);
+
+  /// The guest of a port that works.
+  std::optional<Guest> guest_on(const Row& old) const;
+  bool has_guest(const Row& old_switch);
+  /// The port that the guest is bound to afterwards, or null.
+  const Row* next_port(const Row& old, const Guest& guest) const;
+  /// False if the way is dead, or ends at a port without a guest. It may be of either version.
+  bool arrives(const Way& way) const;
+  /// The first guest in `network` that the one router reaches and the other does not. If there is none,
+  /// other hosts in that network count as `others` says.
+  enum class Others : unsigned char { ignored, need_any_way, need_same_next_hop };
+  std::optional<LostWay> lost_way(const Row& old, const Row& now, const Prefix& network, Others others);
+  /// The guests of the region that keep their address.
+  const std::vector<std::pair<Ip, const Row*>>& samples_of(Region& region);
+  /// Why the rules find that a row of this version cannot work, or "".
+  const std::string& problem_of(const Version& version, const Row& row);
+
+  std::string port_subject(const Row& old) const;
+  std::string router_subject(const Row& old) const { return "router/" + usage.name_of(old); }
+  /// Adds a loss of a guest. A connection needs it if it passes the port, and `also` if that is not null.
+  Loss& lose(const Row& old_port, std::string what, std::string cause, const Row* also = nullptr);
+  Loss& lose(std::string subject, std::string what, std::string cause, std::vector<Uuid> path = {});
+  /// Adds a name to the impact "`start` 2 `noun`s".
+  void list(const std::string& start, const std::string& noun, std::string name);
+  Losses take() &&;
+
+ private:
+  void add_referrers(const std::set<const RowKind*>& kinds);
+
+  std::set<const Row*> changed_;
+  bool have_chassis_changed_ = false;
+  std::deque<Region> regions_;
+  std::map<const Row*, Region*> region_of_;
+  std::map<const Row*, bool> has_guest_;
+  std::map<const Version*, std::map<const Row*, std::string>> problems_;
+  std::map<std::pair<std::string, std::string>, std::vector<std::string>> impacts_;
+};
+
+/// The physical networks of a switch, such as "public" or "trunk, VLAN 20".
+std::set<std::string> physical_networks_of(const Model& model, const Row& on);
+/// False if the switch has a physical network that the chassis is known not to map. "" is any chassis.
+bool is_mapped(const Version& version, const Row& on, const std::string& chassis);
+/// True for the routers and switches that kiln generates for BGP, and updates along with the nodes.
+bool is_for_bgp(const Row& row);
+
+void add_port_losses(Comparison& comparison);
+void add_node_losses(Comparison& comparison);
+void add_name_losses(Comparison& comparison);
+void add_filter_losses(Comparison& comparison);
+void add_router_losses(Comparison& comparison);
+void add_translation_losses(Comparison& comparison);
+void add_shared_address_losses(Comparison& comparison);
+
+}  // namespace kiln::network

@@ -1,0 +1,269 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <optional>
+#include <set>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "network/losses/comparison.h"
+#include "network/ports.h"
+#include "network/translations.h"
+
+// What a router in use loses: a gateway, a physical network, a next hop, or SNAT.
+
+namespace kiln::network {
+namespace {
+
+/// The links through which a gateway reaches the outside.
+std::vector<const Link*> outer_links(const Model& model, const Gateway& gateway) {
+  std::vector<const Link*> links;
+  for (const Link& link : model.links_of(*gateway.router))
+    if (gateway.port == nullptr ? !model.localnets_of(*link.on).empty() : link.router_port == gateway.port)
+      links.push_back(&link);
+  return links;
+}
+
+/// Why the gateway cannot work on a chassis that runs, or "".
+std::string fault_of(const Version& version, const Gateway& gateway, const std::string& chassis) {
+  for (const Link* link : outer_links(version.model, gateway))
+    if (!is_mapped(version, *link->on, chassis))
+      return fmt::format("physnet {} is not mapped to a bridge on {}",
+                         physnet_of(*version.model.localnets_of(*link->on).front()), chassis);
+  return "";
+}
+
+/// The chassis that OVN chooses, or "".
+std::string first_running(const Version& version, const Gateway& gateway) {
+  const Environment& known = version.environment;
+  for (const std::string& name : gateway.chassis())
+    if (const auto found = known.chassis.find(name);
+        found == known.chassis.end() ? !known.has_all_chassis : found->second.exists)
+      return name;
+  return "";
+}
+
+/// The rows that say where a gateway runs.
+void add_placement(const Model& model, const Gateway& gateway, std::vector<const Row*>& rows) {
+  rows.push_back(&gateway.row());
+  if (const Row* group = gateway.port == nullptr ? nullptr : chassis_group_of(model, *gateway.port))
+    rows.push_back(group);
+  for (const Candidate& candidate : gateway.candidates) rows.push_back(candidate.row);
+}
+
+/// A route, with whoever takes its packets.
+using RouteKey = std::tuple<Prefix, std::optional<Ip>, bool, std::string, Uuid>;
+
+std::set<RouteKey> route_keys(Ways& ways, const Row& router) {
+  std::set<RouteKey> keys;
+  for (const RoutingTable::Entry& entry : ways.table(router).entries()) {
+    const Neighbour next =
+        entry.port != nullptr && entry.next_hop ? ways.beyond(*entry.port, *entry.next_hop) : Neighbour();
+    if (entry.port != nullptr)
+      keys.emplace(entry.prefix, entry.next_hop, entry.is_by_source, entry.table,
+                   next.port != nullptr                   ? next.port->uuid
+                   : next.kind == Neighbour::Kind::nobody ? Uuid()
+                                                          : router.uuid);
+  }
+  return keys;
+}
+
+class RouterLosses {
+ public:
+  RouterLosses(Comparison& comparison, const Row& old)
+      : to_(comparison), old_(old), now_(to_.later(old)), subject_(to_.router_subject(old)) {}
+
+  void add() {
+    const std::size_t known = to_.found.all.size();
+    for (const Gateway& gateway : gateways_of(to_.before.model, old_)) check_gateway(gateway);
+    if (to_.found.all.size() > known) return;
+    for (const Link& link : to_.before.model.links_of(old_))
+      if (link.is_enabled() && !dead_ports_.contains(link.router_port)) check_link(link);
+    if (to_.found.all.size() > known || now_ == nullptr) return;
+    check_routes();
+    if (dead_ports_.empty()) check_source_nat();
+  }
+
+ private:
+  std::optional<Gateway> next_gateway(const Gateway& gateway) const {
+    if (now_ == nullptr || !now_->flag("enabled")) return std::nullopt;
+    std::vector<Gateway> all = gateways_of(to_.after.model, *now_);
+    std::erase_if(all, [](const Gateway& one) { return !one.row().flag("enabled"); });
+    const auto same =
+        std::ranges::find(all, gateway.row().uuid, [](const Gateway& one) { return one.row().uuid; });
+    if (same != all.end()) return *same;
+    for (const Gateway& one : all)
+      if (one.port == nullptr || gateway.port == nullptr ||
+          to_.before.model.find(*one.port->kind, one.port->uuid) == nullptr)
+        return one;
+    return std::nullopt;
+  }
+
+  std::string why_no_chassis(const Gateway& next) const {
+    const std::vector<std::string> names = next.chassis();
+    if (names.empty()) return "the gateway has no chassis to run on";
+    const auto is_known = [&](const std::string& name) {
+      return to_.after.environment.chassis.contains(name);
+    };
+    return (std::ranges::any_of(names, is_known) ? "no chassis runs on " : "there is no chassis ") +
+           join(names, " or ");
+  }
+
+  void check_gateway(const Gateway& gateway) {
+    const std::optional<std::string> seen = to_.usage.active_chassis(gateway);
+    const std::string active = seen.value_or(first_running(to_.before, gateway));
+    if (active.empty() || !fault_of(to_.before, gateway, active).empty()) {
+      for (const Link* link : outer_links(to_.before.model, gateway)) dead_ports_.insert(link->router_port);
+      return;
+    }
+    const std::string name =
+        (gateway.port == nullptr ? "gateway router "
+                                 : "gateway port " + gateway.port->name() + " of router ") +
+        old_.name();
+    const std::string listed = name + (old_.manager() == Manager::configuration ? "" : " (unmanaged)");
+    const std::vector<Uuid> path{gateway.row().uuid};
+    const std::optional<Gateway> next = next_gateway(gateway);
+    if (!next) {
+      const bool is_last = now_ == nullptr || gateways_of(to_.after.model, *now_).empty();
+      const bool is_deleted = to_.later(gateway.row()) == nullptr;
+      to_.lose(subject_,
+               is_last || gateway.port == nullptr ? "its last working gateway"
+                                                  : "its gateway " + gateway.port->name(),
+               (is_deleted ? "the plan deletes " : "the plan turns off ") + name, path);
+      if (is_deleted)
+        to_.list("the plan deletes", "gateway",
+                 name + (seen ? " on " + active : "") +
+                     (is_last && gateway.port != nullptr ? " (its last gateway)" : ""));
+      return;
+    }
+    const std::string successor = first_running(to_.after, *next);
+    const bool is_stopped = to_.usage.stopped.contains(active);
+    const std::string stop = is_stopped ? to_.usage.stopped.at(active) + ' ' + active : "";
+    // A standby that is active stays so while the one before it is down.
+    if (!is_stopped && next->chassis() == gateway.chassis() && successor != active &&
+        successor == first_running(to_.before, gateway))
+      return;
+    std::vector<const Row*> rows;
+    add_placement(to_.before.model, gateway, rows);
+    add_placement(to_.after.model, *next, rows);
+    const std::string fault =
+        successor.empty() ? why_no_chassis(*next) : fault_of(to_.after, *next, successor);
+    if (is_stopped && successor.empty())
+      to_.list(stop + " stops the last chassis of", "gateway", listed);
+    else if (is_stopped)
+      to_.list(stop + " moves", "active gateway", listed + " to " + successor);
+    if (fault.empty()) {
+      if (successor != active) to_.found.moves.push_back({std::move(rows), successor});
+      return;
+    }
+    const bool is_last =
+        successor.empty() && (next->candidates.empty() || std::ranges::count(next->chassis(), active) > 0);
+    const bool is_planned_stop = is_stopped && is_last && !to_.usage.removed.contains(active);
+    to_.lose(subject_, "its last working gateway",
+             is_stopped && is_last ? stop + " stops its last chassis" : fault,
+             is_planned_stop || !seen ? std::vector<Uuid>() : path);
+    if (!is_last && successor != active)
+      to_.found.harms.push_back(
+          {std::move(rows), is_stopped ? active : "",
+           fmt::format("{} works on {}, and would not afterwards: {}", name, active, fault), subject_});
+  }
+
+  void check_link(const Link& link) {
+    const Row& port = *link.router_port;
+    if (!is_mapped(to_.before, *link.on, "")) return;
+    for (const std::string& network : physical_networks_of(to_.before.model, *link.on)) {
+      std::vector<const Row*> ports;
+      if (now_ != nullptr)
+        for (const Link& next : to_.after.model.links_of(*now_))
+          if (next.is_enabled() && physical_networks_of(to_.after.model, *next.on).contains(network))
+            ports.push_back(next.router_port);
+      if (ports.empty()) {
+        to_.lose(subject_, "its physical network " + network, "none of its ports is on that network any more",
+                 {port.uuid});
+        continue;
+      }
+      for (const Ip& ip : ips_of(port)) {
+        const auto same = std::ranges::find_if(
+            ports, [&](const Row* one) { return std::ranges::count(ips_of(*one), ip) > 0; });
+        if (same == ports.end()) {
+          to_.lose(subject_, "its address " + ip.text(), "its port on " + network + " no longer has it",
+                   {port.uuid});
+        } else if (const std::string mac = mac_of(port); mac_of(**same) != mac) {
+          const std::string fix =
+              fmt::format("to keep it, set mac = \"{}\" in router port {}", mac, (*same)->label());
+          to_.lose(subject_, "its MAC address " + mac, "its neighbours on " + network + " may still use it")
+              .fix = fix;
+          to_.list("the plan changes the MAC address of", "router port", port.name() + " (" + fix + ')');
+        }
+      }
+    }
+  }
+
+  void check_routes() {
+    using enum Comparison::Others;
+    const std::set<RouteKey> before = route_keys(to_.old_ways, old_);
+    const std::set<RouteKey> after = route_keys(to_.new_ways, *now_);
+    std::vector<RouteKey> different;
+    std::ranges::set_symmetric_difference(before, after, std::back_inserter(different));
+    for (const RouteKey& key : different) {
+      const auto& [prefix, hop, is_by_source, table, neighbour] = key;
+      const bool is_gone = before.contains(key);
+      if (is_by_source || !table.empty()) {
+        if (hop && is_gone && neighbour != Uuid())
+          to_.lose(subject_, "its next hop " + hop->text(),
+                   "the route for " + prefix.text() + " no longer leads there");
+        continue;
+      }
+      // Guests on a network of the router itself lose their gateway instead.
+      if (is_gone && !hop) continue;
+      if (const auto lost = to_.lost_way(old_, *now_, prefix,
+                                         !hop      ? ignored
+                                         : is_gone ? need_same_next_hop
+                                                   : need_any_way);
+          lost && !dead_ports_.contains(lost->port))
+        to_.lose(subject_, lost->what, lost->cause, {lost->port->uuid});
+    }
+  }
+
+  void check_source_nat() {
+    if (!to_.changed().contains(&old_)) return;
+    for (const auto& [external, rule] : to_.before.model.nat_of(old_)) {
+      const std::optional<NatRule> nat =
+          to_.later(*rule) != nullptr && !to_.changed().contains(rule) ? std::nullopt : read_nat(*rule);
+      if (!nat || nat->is_inbound) continue;
+      for (const auto& [ip, port] : to_.samples_of(to_.region_of(old_))) {
+        const auto covers = [&](const auto& other) {
+          const std::optional<NatRule> next = read_nat(*other.second);
+          return next && next->is_outbound && next->internal.contains(ip);
+        };
+        const auto [first, end] = to_.after.model.nat_of(*now_).equal_range(external);
+        if (nat->internal.contains(ip) && std::none_of(first, end, covers) &&
+            std::ranges::any_of(to_.new_ways.from(*now_, ip),
+                                [&](const Way& way) { return way.end.kind == Neighbour::Kind::guest; }))
+          to_.lose(subject_, "SNAT for " + nat->internal.text(),
+                   "no rule translates it to " + external.text() + " any more");
+      }
+    }
+  }
+
+  Comparison& to_;
+  const Row& old_;
+  const Row* now_;
+  std::string subject_;
+  std::set<const Row*> dead_ports_;  ///< those of gateways that do not work now
+};
+
+}  // namespace
+
+void add_router_losses(Comparison& comparison) {
+  for (const Region* region : comparison.changed_regions())
+    for (const Row* member : region->members)
+      if (member->kind == &catalog::logical_router() && member->flag("enabled") && !is_for_bgp(*member))
+        RouterLosses(comparison, *member).add();
+}
+
+}  // namespace kiln::network

@@ -1,0 +1,251 @@
+#include "planner/losses.h"
+
+#include <algorithm>
+#include <iterator>
+#include <optional>
+#include <set>
+#include <utility>
+#include <variant>
+
+#include "catalog/catalog.h"
+#include "health/live_network.h"
+#include "network/losses/losses.h"
+#include "resources/daemon_status.h"
+#include "resources/nb/rows.h"
+#include "resources/ovs/rows.h"
+#include "resources/ovs/shared_list.h"
+#include "resources/ovs/unwanted_chassis.h"
+#include "resources/provider/object_name.h"
+
+namespace kiln::planner {
+namespace {
+
+/// The verb for a change that stops a chassis, or null for any other change.
+const char* stopping_verb(const Change& change, const Desired& desired) {
+  if (change.id.kind != kChassisKind) return nullptr;
+  if (change.verb == Verb::remove) return "removing";
+  const auto node = desired.nodes.find(change.id.name);
+  return change.verb == Verb::update && node != desired.nodes.end() && node->second.drained() ? "draining"
+                                                                                              : nullptr;
+}
+
+/// Who is plugged into the live ports.
+class LiveGuests {
+ public:
+  LiveGuests(const resources::Context& context, const network::Model& after)
+      : bindings_(health::live_bindings(context)), after_(after) {
+    for (const auto& [name, workload] : context.desired.workloads)
+      workloads_.emplace(workload.port, &workload);
+    for (const auto& [node, spec] : context.desired.nodes)
+      if (const auto* rows = context.facts.seen<RowsSeen>(node, resources::interfaces_look()))
+        for (const auto& [uuid, row] : rows->rows())
+          if (const ovsdb::Value& ids = column(row, "external_ids"); const auto port = ids.at("iface-id"))
+            interfaces_[*port] = {
+                .node = node,
+                .is_managed = ids.find(kOwnerKey) != nullptr,
+                .is_bound = resources::is_active(context.facts, node, resources::kControllerUnit)};
+  }
+
+  std::optional<network::Guest> on(const network::Row& port) const {
+    network::Guest guest;
+    const std::string name = port.name();
+    const auto interface = interfaces_.find(name);
+    const bool has_interface = interface != interfaces_.end();
+    if (bindings_) {
+      const auto bound = bindings_->find(name);
+      if (bound == bindings_->end()) return std::nullopt;
+      guest.chassis = bound->second;
+    } else if (has_interface && interface->second.is_bound) {
+      guest.chassis = interface->second.node;
+    } else {
+      const std::optional<bool> is_up = port.column("up").as_bool();
+      if (is_up == false) return std::nullopt;
+      guest.is_seen = is_up.has_value();
+    }
+    // kiln does not change an interface that a hypervisor has added to Open vSwitch.
+    if (has_interface && !interface->second.is_managed) return guest;
+    const network::Row* const now = after_.find(*port.kind, port.uuid);
+    const auto workload = workloads_.find((now == nullptr ? port : *now).label());
+    if (workload == workloads_.end() || (has_interface && workload->second->node != interface->second.node))
+      return has_interface && !is_named_by_workload(name) ? std::nullopt : std::optional(guest);
+    guest.is_replugged = true;
+    guest.is_readdressed = workload->second->has_namespace() && !workload->second->dhcp;
+    return guest;
+  }
+
+ private:
+  struct Interface {
+    HostName node;
+    bool is_managed = false;
+    bool is_bound = false;
+  };
+
+  bool is_named_by_workload(const std::string& port) const {
+    const auto [first, end] = workloads_.equal_range("");
+    return std::any_of(first, end, [&](const auto& one) { return one.second->iface_id == port; });
+  }
+
+  const health::Bindings& bindings_;
+  const network::Model& after_;
+  std::multimap<std::string, const WorkloadSpec*> workloads_;  ///< by the key of the port
+  std::map<std::string, Interface> interfaces_;                ///< by the name of the port
+};
+
+/// The chassis that run now. Those of a sandbox are not the deployment's.
+network::Environment running_chassis(const resources::Context& context) {
+  network::Environment running = health::live_environment(context);
+  if (context.desired.mode() == Mode::sandbox) return {};
+  for (auto& [name, chassis] : running.chassis)
+    chassis.exists = chassis.is_registered || !running.has_all_chassis;
+  return running;
+}
+
+std::set<std::string> physnets_in(const std::optional<AttributeValue>& value) {
+  std::set<std::string> physnets;
+  if (const auto* mappings = value ? std::get_if<std::set<std::string>>(&*value) : nullptr)
+    for (const std::string& mapping : *mappings) physnets.insert(mapping.substr(0, mapping.find(':')));
+  return physnets;
+}
+
+/// The chassis after the plan's changes. A node in maintenance is no standby.
+network::Environment chassis_after(network::Environment chassis, const Plan& plan, const Desired& desired,
+                                   const network::Usage& usage) {
+  for (const Change& change : plan.changes) {
+    const auto own = chassis.chassis.find(change.host);
+    if (change.verb == Verb::defer || own == chassis.chassis.end()) continue;
+    if (change.id.kind == kChassisKind) own->second.exists = true;
+    std::optional<std::set<std::string>>& physnets = own->second.physnets;
+    for (const AttributeChange& attribute : change.attributes)
+      if (attribute.path == std::string("external_ids:") + resources::kBridgeMappings && physnets) {
+        for (const std::string& physnet : physnets_in(attribute.from)) physnets->erase(physnet);
+        physnets->merge(physnets_in(attribute.to));
+      }
+  }
+  for (auto& [name, one] : chassis.chassis)
+    if (const auto node = desired.nodes.find(name);
+        usage.stopped.contains(name) ||
+        (!chassis.has_all_chassis && node != desired.nodes.end() && node->second.drained()))
+      one.exists = false;
+  return chassis;
+}
+
+network::Losses compare_with_live(const Plan& plan, const resources::Context& context,
+                                  const health::PlannedRows& rows, network::Usage usage) {
+  const LiveGuests guests(context, rows.model());
+  usage.guest_on = [&](const network::Row& port) { return guests.on(port); };
+  usage.active_chassis = [&](const network::Gateway& gateway) {
+    return health::active_chassis(context, gateway);
+  };
+  usage.name_of = [](const network::Row& row) {
+    const std::string name = resources::api_object_name(*row.columns).value_or("");
+    return name.empty() ? row.label() : name;
+  };
+  for (const auto& [name, workload] : context.desired.workloads) usage.workload_ports.insert(workload.port);
+  const network::Environment before = running_chassis(context);
+  const network::Environment after = chassis_after(before, plan, context.desired, usage);
+  network::Losses found =
+      find_losses({resources::live_model(context), before,
+                   [&]() -> const network::Report& { return health::live_report(context); }},
+                  {rows.model(), after, [&]() -> const network::Report& { return rows.report(); }}, usage);
+  const bool refuses = context.desired.safety.refuses_losses() && !context.options.destroys;
+  for (Loss& loss : found.all)
+    loss.status = is_accepted(context.options.allowed_losses, loss.subject) ? Loss::Status::accepted
+                  : refuses                                                 ? Loss::Status::refused
+                                                                            : Loss::Status::reported;
+  return found;
+}
+
+std::vector<ResourceId> changes_of_rows(const Plan& plan, const std::vector<const network::Row*>& rows,
+                                        const HostName& node = {}) {
+  std::vector<ResourceId> ids{{kChassisKind, node}};
+  for (const network::Row* row : rows) ids.push_back({row->kind->name, std::string(row->marked_key())});
+  std::erase_if(ids, [&](const ResourceId& id) {
+    const auto change = std::ranges::lower_bound(plan.changes, id, {}, &Change::id);
+    return change == plan.changes.end() || change->id != id || change->verb == Verb::defer;
+  });
+  return ids;
+}
+
+}  // namespace
+
+PlanLosses losses_of(const Plan& plan, const resources::Context& context, const health::PlannedRows& rows) {
+  if (plan.steps.empty()) return {};
+  network::Usage usage;
+  for (const Change& change : plan.changes)
+    if (const char* verb = stopping_verb(change, context.desired)) {
+      usage.stopped.emplace(change.id.name, verb);
+      if (change.verb == Verb::remove) usage.removed.insert(change.id.name);
+    }
+  network::Losses found = compare_with_live(plan, context, rows, std::move(usage));
+  PlanLosses result{
+      .losses = std::move(found.all), .impacts = std::move(found.impacts), .harmful = {}, .moves = {}};
+  if (context.options.destroys) return result;
+  for (const network::Harm& harm : found.harms) {
+    const bool is_optional = !harm.subject.empty();
+    // A plan that is refused keeps the change, so that its loss can be accepted when it is applied.
+    if (is_optional && (context.desired.safety.refuses_losses() ||
+                        is_accepted(context.options.allowed_losses, harm.subject)))
+      continue;
+    const std::string advice =
+        is_optional ? "; to do it anyway, add" + options_to_accept({harm.subject}) : "";
+    for (const ResourceId& id : changes_of_rows(plan, harm.rows, harm.node))
+      result.harmful.emplace(id, Hindrance(Reason::harmful, harm.why + advice));
+  }
+  for (const network::GatewayMove& move : found.moves)
+    for (const ResourceId& id : changes_of_rows(plan, move.rows)) result.moves.emplace(id, move.to);
+  return result;
+}
+
+std::vector<Loss> losses_of_reboots(const std::vector<HostName>& nodes, const resources::Context& context) {
+  const Plan nothing;
+  const health::PlannedRows rows(context, nothing);
+  std::vector<Loss> losses;
+  for (const HostName& node : nodes) {
+    network::Usage usage;
+    usage.stopped.emplace(node, "rebooting");
+    network::Losses found = compare_with_live(nothing, context, rows, std::move(usage));
+    for (Loss& loss : found.all)
+      if (loss.status == Loss::Status::reported &&
+          std::ranges::count(found.harms, loss.subject, &network::Harm::subject) > 0)
+        loss.status = Loss::Status::refused;
+    std::ranges::move(found.all, std::back_inserter(losses));
+  }
+  return losses;
+}
+
+bool needs_bindings(const Plan& plan, const Desired& desired) {
+  return std::ranges::any_of(plan.changes, [&](const Change& change) {
+    const bool is_port = change.id.kind == catalog::logical_switch_port().name ||
+                         change.id.kind == catalog::logical_router_port().name;
+    return stopping_verb(change, desired) != nullptr ||
+           (is_port && (change.verb == Verb::remove || change.verb == Verb::update));
+  });
+}
+
+void order_gateway_moves(Plan& plan, const GatewayMoves& moves) {
+  for (const auto& [id, node] : moves) {
+    // The step, and all that need it.
+    std::set<std::string> late;
+    for (const Step& step : plan.steps)
+      if (std::ranges::count(step.resources, id) > 0 ||
+          std::ranges::any_of(step.needs, [&](const StepNeed& need) { return late.contains(need.step); }))
+        late.insert(step.id);
+    std::vector<StepNeed> needs;
+    for (const Step& step : plan.steps)
+      if (step.host == node && !late.contains(step.id) &&
+          std::ranges::any_of(step.resources, [](const ResourceId& one) {
+            return one.kind == kChassisKind || one.kind == kBridgeKind || one.kind == "chassis-options";
+          }))
+        needs.push_back({step.id, "the next chassis of a gateway must work first"});
+    if (needs.empty()) continue;
+    for (Step& step :
+         std::ranges::stable_partition(plan.steps, [&](const Step& one) { return !late.contains(one.id); })) {
+      if (std::ranges::count(step.resources, id) == 0) continue;
+      step.needs.insert(step.needs.end(), needs.begin(), needs.end());
+      std::ranges::stable_sort(step.needs, {}, &StepNeed::step);
+      step.needs.erase(std::ranges::unique(step.needs, {}, &StepNeed::step).begin(), step.needs.end());
+    }
+  }
+}
+
+}  // namespace kiln::planner

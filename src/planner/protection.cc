@@ -1,0 +1,209 @@
+#include "planner/protection.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "match/lexer.h"
+#include "network/gateways.h"
+#include "network/ports.h"
+#include "planner/access/address_owners.h"
+#include "resources/nb/rows.h"
+#include "resources/rows/owned.h"
+#include "rows/columns.h"
+#include "rows/owner.h"
+
+namespace kiln::planner {
+namespace {
+
+using Words = std::set<std::string>;
+
+/// Adds a value, and the addresses and names in it.
+void add_words(const std::string& text, Words& words) {
+  words.insert(text);
+  for (const std::string_view address : addresses_in(text)) words.insert(Prefix::parse(address)->text());
+  match::Lexer lexer(text);
+  for (match::Token token = lexer.next();
+       token.kind != match::Token::Kind::end && token.kind != match::Token::Kind::invalid;
+       token = lexer.next())
+    if (const std::string& name = token.constant.name; !name.empty())
+      words.insert({name, match::group_set_named(name).value_or(match::GroupSet{name}).group});
+}
+
+Words words_in(const std::optional<AttributeValue>& value) {
+  Words words;
+  if (const auto* texts = value ? std::get_if<std::set<std::string>>(&*value) : nullptr)
+    for (const std::string& text : *texts) add_words(text, words);
+  else if (value)
+    add_words(kiln::to_text(*value), words);
+  return words;
+}
+
+Words words_in(const network::Row& row) {
+  Words words;
+  for (const RowKey& key : row.kind->keys) {
+    if (key.is_map())
+      for (const auto& [name, value] : row.map(key.field.name)) add_words(value, words);
+    else if (std::string_view(key.column) != row.kind->name_column)
+      row.for_each(key.field.name, [&](const std::string& text) { add_words(text, words); });
+  }
+  return words;
+}
+
+class Protection {
+ public:
+  Protection(const Plan& plan, const resources::Context& context)
+      : plan_(plan), model_(resources::live_model(context)) {
+    for (const Change& change : plan.changes) {
+      const RowKind* kind = catalog::find_row_kind(change.id.kind);
+      const auto* unwanted = kind == nullptr ? nullptr : &resources::rows_in(context, *kind).unwanted;
+      if (unwanted != nullptr && unwanted->contains(change.id.name))
+        if (const network::Row* row = model_.find(*kind, unwanted->at(change.id.name)))
+          leaving_.emplace(row, words_in(*row));
+    }
+  }
+
+  HeldChanges held() {
+    for (const auto& [row, words] : leaving_)
+      if (rows::is_protected(*row->columns))
+        keep_whole(*row, "the protected " + row->subject() + " needs it");
+    for (std::size_t known = 0; known != kept_.size();) {
+      known = kept_.size();
+      for (const auto& [row, words] : leaving_)
+        if (const std::string* why = why_needed(*row, words)) keep(*row, *why);
+    }
+    HeldChanges held;
+    for (const Change& change : plan_.changes)
+      if (const std::string* why = why_held(change))
+        held.emplace(change.id, Hindrance(Reason::harmful, *why));
+    return held;
+  }
+
+ private:
+  void keep_addresses_of(const network::Row& port, const std::string& why) {
+    if (port.kind == &catalog::logical_router_port()) {
+      words_.emplace(network::mac_of(port), why);
+      for (const Prefix& own : network::networks_of(port))
+        for (const Prefix& word : {own, own.network()}) words_.emplace(word.text(), why);
+    }
+    for (const Ip& ip : network::ips_of(port)) words_.emplace(ip.text(), why);
+  }
+
+  /// A protected row stays with all that is in it, and with the gateways of its switch.
+  void keep_whole(const network::Row& row, const std::string& why) {
+    keep(row, why);
+    const bool is_switch_port = row.kind == &catalog::logical_switch_port();
+    if (is_switch_port || row.kind == &catalog::logical_router_port()) keep_addresses_of(row, why);
+    if (is_switch_port)
+      for (const network::Link& link : model_.links_of(*row.parent)) {
+        keep_addresses_of(*link.router_port, why);
+        gateways_.emplace(&link, why);
+      }
+    if (is_switch_port)
+      for (const network::Row* localnet : model_.localnets_of(*row.parent)) keep(*localnet, why);
+    for (const RowKind* kind : catalog::kinds_in(*row.kind))
+      for (const network::Row& child : model_.children(row, *kind)) keep_whole(child, why);
+  }
+
+  /// False for the rows in a switch or router that serve others.
+  bool is_part_of_holder(const network::Row& row) const {
+    if (row.kind == &catalog::logical_switch_port()) return !is_host_port(row);
+    if (row.kind != &catalog::logical_router_port()) return row.kind != &catalog::nat();
+    return is_gateway_port(model_, row) || !peer_of(row).empty() || !row.parent->option("chassis").empty();
+  }
+
+  void keep(const network::Row& row, const std::string& why) {
+    const auto leaves = leaving_.find(&row);
+    if (leaves == leaving_.end() || !kept_.emplace(&row, why).second) return;
+    // Other rows refer to a switch or router by its UUID, and to a row without a name by its mark.
+    if (row.kind != &catalog::logical_switch() && row.kind != &catalog::logical_router())
+      words_.emplace(row.name().empty() ? *rows::mark_of(*row.columns) : row.name(), why);
+    for (const std::string& word : leaves->second) named_.emplace(word, why);
+    if (row.parent != nullptr) keep(*row.parent, why);
+    for (const RowKey& key : row.kind->keys)
+      if (key.refers_to && row.kind != &catalog::port_group())
+        for (const network::Row* target : model_.references(row, key.field.name)) keep(*target, why);
+    for (const RowKind* kind : catalog::kinds_in(*row.kind))
+      for (const network::Row& child : model_.children(row, *kind))
+        if (is_part_of_holder(child)) keep(child, why);
+  }
+
+  const std::string* why_named(const Words& words, const Words& remaining = {}) const {
+    for (const std::string& word : words)
+      if (const auto found = words_.find(word);
+          found != words_.end() && !word.empty() && !remaining.contains(word))
+        return &found->second;
+    return nullptr;
+  }
+
+  const std::string* why_needed(const network::Row& row, const Words& words) const {
+    if (const auto named = named_.find(row.name()); named != named_.end() && !named->first.empty())
+      return &named->second;
+    for (const char* key : {"ports", "load-balancers"})
+      if (row.kind == (key[0] == 'p' ? &catalog::port_group() : &catalog::load_balancer_group()))
+        for (const network::Row* member : model_.references(row, key))
+          if (const auto kept = kept_.find(member); kept != kept_.end()) return &kept->second;
+    // The ports of other guests stand by themselves.
+    return row.kind == &catalog::logical_switch_port() && is_host_port(row) ? nullptr : why_named(words);
+  }
+
+  /// A second port in the network of a gateway would take its packets.
+  const std::string* why_in_the_way(const Change& change) const {
+    const RowKind& kind = catalog::logical_router_port();
+    const RowSpec* spec =
+        change.id.kind == kind.name ? model_.desired()->find(kind, change.id.name) : nullptr;
+    if (spec == nullptr) return nullptr;
+    for (const auto& [link, why] : gateways_)
+      if (kept_.contains(link->router_port) &&
+          (spec->parent == link->router().label() || spec->text("switch") == link->on->label()))
+        for (const Prefix& network : network::networks_of(*spec))
+          if (std::ranges::any_of(network::ips_of(*link->router_port),
+                                  [&](const Ip& ip) { return network.contains(ip); }))
+            return &why;
+    return nullptr;
+  }
+
+  const std::string* why_held(const Change& change) const {
+    const RowKind* kind = catalog::find_row_kind(change.id.kind);
+    if (kind == nullptr || change.verb == Verb::defer) return nullptr;
+    if (change.verb == Verb::create) return why_in_the_way(change);
+    if (change.verb == Verb::remove) {
+      const auto kept = kept_.find(model_.find(*kind, change.id.name));
+      return kept == kept_.end() ? nullptr : &kept->second;
+    }
+    if (kind == &catalog::logical_switch_port() && !change.touches("options:router-port")) return nullptr;
+    for (const AttributeChange& attribute : change.attributes)
+      if (const std::string* why = why_named(words_in(attribute.from), words_in(attribute.to))) return why;
+    return nullptr;
+  }
+
+  const Plan& plan_;
+  const network::Model& model_;
+  std::map<const network::Row*, Words> leaving_;  ///< the rows that the configuration no longer has
+  // Each of these has the reason as its value.
+  std::map<const network::Row*, std::string> kept_;
+  std::map<std::string, std::string> words_;  ///< the names and addresses by which other rows serve them
+  std::map<std::string, std::string> named_;  ///< the words in the kept rows
+  std::map<const network::Link*, std::string> gateways_;
+};
+
+}  // namespace
+
+HeldChanges held_for_protection(const Plan& plan, const resources::Context& context) {
+  const auto is_protected = [&](const Change& change) {
+    const RowKind* kind = change.verb == Verb::defer ? catalog::find_row_kind(change.id.kind) : nullptr;
+    const RowsSeen* rows = kind == nullptr ? nullptr : resources::rows_seen(context.facts, *kind);
+    return rows != nullptr && context.desired.find(*kind, change.id.name) == nullptr &&
+           std::ranges::any_of(rows->owned(context.mark(change.id)),
+                               [&](const Uuid& uuid) { return rows::is_protected(rows->rows().at(uuid)); });
+  };
+  return std::ranges::any_of(plan.changes, is_protected) ? Protection(plan, context).held() : HeldChanges();
+}
+
+}  // namespace kiln::planner
