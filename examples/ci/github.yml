@@ -63,10 +63,18 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with: { fetch-depth: 0 }
-      - run: kiln plan --require-clean -o site.plan --format=html > plan.html
+      # Each trailer `Allow-Loss: SUBJECT` since the last applied commit becomes an option.
+      - run: |
+          applied=$(kiln status --json | grep -oP '"commit": ?"\K[0-9a-f]+') || true
+          since=$(git merge-base "$applied" HEAD^ 2> /dev/null) || since=HEAD^
+          git log --ignore-missing --format='%(trailers:key=Allow-Loss,valueonly,unfold)' HEAD "^$since" -- |
+            sed -n 's/^./--allow-loss=&/p' > site.losses
+      - run: |
+          mapfile -t losses < site.losses
+          kiln plan --require-clean "${losses[@]}" -o site.plan --format=html > plan.html
       - run: kiln show site.plan --format=markdown >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v4
-        with: { name: plan, path: "site.plan\nplan.html" }
+        with: { name: plan, path: "site.plan\nsite.losses\nplan.html" }
 
   apply:
     needs: plan
@@ -77,7 +85,9 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/download-artifact@v4
         with: { name: plan }
-      - run: kiln apply site.plan --lock-timeout 10m
+      - run: |
+          mapfile -t losses < site.losses
+          kiln apply site.plan "${losses[@]}" --lock-timeout 10m
         env:
           KILN_CA_PASSPHRASE: ${{ secrets.KILN_CA_PASSPHRASE }}
 

@@ -1,4 +1,4 @@
-# Copy to .gitlab-ci.yml; see docs/guides/ci.md. The runners with the tag `ovn` need kiln, glab, jq and an SSH key for the hosts.
+# Copy to .gitlab-ci.yml; see docs/guides/ci.md. The runners with the tag `ovn` need bash, kiln, glab, jq and an SSH key for the hosts.
 # Anyone who can push a branch can run code on them.
 # Set the variables KILN_IMAGE (your image of kiln), GITLAB_TOKEN (scope api) and, for the environment `production`,
 # KILN_CA_PASSPHRASE.
@@ -48,9 +48,16 @@ plan:
   stage: plan
   rules: *merged
   script:
-    - kiln plan --require-clean -o site.plan --format=html > plan.html
+    # Each trailer `Allow-Loss: SUBJECT` since the last applied commit becomes an option.
+    - |
+      applied=$(kiln status --json | grep -oP '"commit": ?"\K[0-9a-f]+') || true
+      since=$(git merge-base "$applied" HEAD^ 2> /dev/null) || since=HEAD^
+      git log --ignore-missing --format='%(trailers:key=Allow-Loss,valueonly,unfold)' HEAD "^$since" -- |
+        sed -n 's/^./--allow-loss=&/p' > site.losses
+    - mapfile -t losses < site.losses
+    - kiln plan --require-clean "${losses[@]}" -o site.plan --format=html > plan.html
     - kiln show site.plan
-  artifacts: { paths: [site.plan, plan.html] }
+  artifacts: { paths: [site.plan, site.losses, plan.html] }
 
 apply:
   stage: apply
@@ -58,7 +65,8 @@ apply:
   environment: production # the environment's approvers approve the saved plan
   resource_group: production
   script:
-    - kiln apply site.plan --lock-timeout 10m
+    - mapfile -t losses < site.losses
+    - kiln apply site.plan "${losses[@]}" --lock-timeout 10m
 
 drift:
   stage: plan
