@@ -53,7 +53,7 @@ two_applies_everything() {
     # shellcheck disable=SC2086 # a table and a row
     ovn-nbctl clear $row options -- remove $row external_ids kiln-keys
   done
-  set_record runs "$(record runs | sed -E 's/ 2(\\n|$)/\1/g')"
+  set_record runs "$(record runs | sed -E 's/ [0-9]+(\\n|$)/\1/g')"
   for round in 1 2; do
     drift "vm$round"
     run -0 pass one

@@ -1,0 +1,79 @@
+# shellcheck shell=bash disable=SC2016,SC2154
+#
+# Rows with the defaults of an earlier release are healthy until a person's apply corrects them.
+
+load network
+
+options() { ovn-nbctl get Logical_Router_Port r-uplink options; }
+
+# An uplink for an overlay and a VLAN, with its rows and run records as be525148 wrote them.
+earlier_uplink() {
+  network_configured
+  map_physnet public
+  cat >> "$file" << TOML
+[southbound]
+remote = "$OVN_SB_DB"
+
+[watch]
+apply = ["drift"]
+
+[switches]
+overlay = { subnet = "10.0.1.0/24", router = "r", ports.vm = {} }
+vlan = { subnet = "10.0.2.0/24", router = "r", physnet = "public", vlan = 20, ports.server = {} }
+
+[routers.r]
+uplink = [{ physnet = "public", address = "203.0.113.2/24", gateway = "203.0.113.1", nodes = ["sandbox"], snat = "auto" }]
+TOML
+  in_git
+  eventually 60 apply
+  ovn-nbctl remove Logical_Router_Port r-uplink options gateway_mtu_bypass \
+    -- set Logical_Router_Port r-uplink 'external_ids:kiln-keys="options:gateway_mtu"'
+  set_record runs "$(record runs | sed -E 's/ [0-9]+(\\n|$)/ 2\1/g')"
+}
+
+is_healthy_with_a_note() {
+  for command in status doctor; do
+    run -0 kiln "$command"
+    shows "new defaults for * row*kiln apply"
+  done
+}
+
+@test "status, doctor and the watcher accept an earlier uplink, and apply corrects it" {
+  earlier_uplink
+  is_healthy_with_a_note
+  run -0 kiln watch
+  shows "new defaults for the logical networks"
+  [ "$(options)" = '{gateway_mtu="1400"}' ]
+  run -2 kiln plan --detailed-exitcode
+  run -0 apply
+  [[ $(options) == *gateway_mtu_bypass* ]]
+  run -0 kiln status
+  [[ $output != *"new defaults"* ]]
+  assert_converged
+  ovn-nbctl remove Logical_Router_Port r-uplink options gateway_mtu_bypass
+  run -1 kiln status
+}
+
+@test "a manual edit of such a row is still drift, and the watcher restores the earlier row" {
+  earlier_uplink
+  ovn-nbctl set Logical_Router_Port r-uplink options:gateway_mtu=1300
+  run -1 kiln status
+  shows "update logical-router-port/r/uplink"
+  run -0 kiln watch
+  [ "$(options)" = '{gateway_mtu="1400"}' ]
+  is_healthy_with_a_note
+}
+
+@test "the configured rows in a database of c8faa6a0 are healthy" {
+  local sample=$root/tests/compat/samples/c8faa6a0/external
+  existing_ovn
+  map_physnet public
+  ovs-appctl -t "$OVN_RUNDIR/ovnnb_db.ctl" ovsdb-server/remove-db OVN_Northbound
+  cp "$sample/OVN_Northbound.db" nb.db
+  ovs-appctl -t "$OVN_RUNDIR/ovnnb_db.ctl" ovsdb-server/add-db "$PWD/nb.db"
+  ovn-nbctl --timeout 60 --wait=hv sync
+  { sed "s|remote = .*|remote = \"$OVN_NB_DB\"|" "$sample/kiln.toml"; printf '[southbound]\nremote = "%s"\n' "$OVN_SB_DB"; } > "$file"
+  kiln provider sync --auto-approve
+  run -2 kiln plan --detailed-exitcode
+  is_healthy_with_a_note
+}
