@@ -93,6 +93,11 @@ class GuestSite:
             outcomes, answers = iter(self.bed.attempt(connections, timeout)), iter(asking.result())
         return [bool(next(answers if probe in services else outcomes)) for probe in probes]
 
+    def own_drops(self):
+        """Counts the packets that the userspace datapath dropped for too many recirculations."""
+        return sum(int(chassis.run("ovs-appctl", "coverage/read-counter", "datapath_drop_recirc_error").stdout)
+                   for chassis in self.bed.chassis.values())
+
     def question(self, probe):
         guest = self.hosts[probe.source]
         if probe.protocol == "dhcp":

@@ -4,6 +4,8 @@ from .topology import Probe
 
 # The seconds to wait, and the number of tries for a VIP, which works if any backend answers.
 QUICK, PATIENT = (0.6, 3), (2.3, 12)
+# Enough for the first packet and its reply.
+GLANCE_SECONDS = 0.1
 
 
 def probes_of(topology):
@@ -29,13 +31,35 @@ def probes_of(topology):
 
 
 def measure(site, topology, probes, expected):
-    """Returns whether each probe works. If any result is not as expected, all failures are tried again with more patience."""
+    """Returns whether each probe works, or None if the site cannot carry it.
+
+    If any result is not as expected, all failures are tried again with more patience.
+    """
     def attempt(probes, timeout, tries):
         repeated = [probe for probe in probes for _ in range(tries if (probe.address, probe.detail) in balanced else 1)]
         return {probe for probe, works in zip(repeated, site.attempt(repeated, timeout), strict=True) if works}
 
     balanced = {(each.address, each.port) for each in topology.translations if len(each.backends) > 1}
     working = attempt(probes, *QUICK)
-    if any((probe in working) != expected.get(probe) for probe in probes):
+    unjudged = {probe for probe, works in expected.items() if works is None}
+    if any(probe not in expected or (probe in working) != bool(expected[probe]) for probe in probes):
         working |= attempt([probe for probe in probes if probe not in working], *PATIENT)
-    return {probe: probe in working for probe in probes}
+        translated = {each.address for each in topology.translations}
+        suspects = [probe for probe in probes if probe.address in translated and probe not in working | unjudged]
+        unjudged |= dropped_by_site(site, suspects)
+    return {probe: probe in working or (None if probe in unjudged else False) for probe in probes}
+
+
+def dropped_by_site(site, probes):
+    """Finds the probes that fail because of a limit of the site, by bisection."""
+    def causes_drops():
+        before = site.own_drops()
+        site.attempt(probes, GLANCE_SECONDS)
+        return site.own_drops() != before
+
+    if not probes or not causes_drops():
+        return set()
+    if len(probes) == 1:  # the first drop may have been a late retransmission of another probe
+        return set(probes) if causes_drops() else set()
+    half = len(probes) // 2
+    return dropped_by_site(site, probes[:half]) | dropped_by_site(site, probes[half:])

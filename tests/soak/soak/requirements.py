@@ -15,7 +15,7 @@ TABLES = {("switches", "ports"): "Logical_Switch_Port", ("switches",): "Logical_
 class State:
     configuration: dict
     topology: Topology
-    works: dict  # true or false for each probe
+    works: dict  # for each probe: true, false, or None if the site cannot carry it
 
 
 @dataclass
@@ -41,7 +41,7 @@ class Apply:
     def changes(self):
         before, after = self.before.topology, self.after.topology
         return [Change(probe, works, before.path(probe), after.path(probe), before, after)
-                for probe, works in self.after.works.items() if self.before.works.get(probe, works) != works]
+                for probe, works in self.after.works.items() if {self.before.works.get(probe), works} == {True, False}]
 
     @cached_property
     def edited(self):

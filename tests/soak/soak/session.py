@@ -115,7 +115,8 @@ class Session:
         """Returns to the healthy state. Starts again if a revert cannot do that, as when it deletes a protected object."""
         self.tally.counts["revert"] += 1
         last = self.apply_and_accept(f"{name}-revert", "revert", "revert", with_safety(self.healthy.configuration), True)[-1]
-        if last.code == APPLIED and self.state.works == self.healthy.works:
+        if last.code == APPLIED and all(bool(works) == bool(self.healthy.works[probe])
+                                        for probe, works in self.state.works.items()):
             self.healthy = self.state
         else:
             self.tally.counts["restart"] += 1
