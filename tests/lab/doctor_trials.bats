@@ -194,7 +194,7 @@ state() {
   api n2 PUT "routers/$router" '{"router": {"routes": [], "admin_state_up": false}}'
   run kiln doctor "$file"
   api n2 PUT "routers/$router" '{"router": {"admin_state_up": true}}'
-  finds "works WARN router .tenant.*next hop 10.9.0.250, which is the address of no port"
+  finds "works WARN router .tenant.*next hop 10.9.0.250, which no other enabled port has"
   finds "overrides WARN router port .edge/web.: options:gateway_mtu=40 was set outside kiln"
   finds "overrides WARN router .edge.: options:lb_force_snat_ip=192.0.2.9"
   finds "overrides WARN router .edge.: .*stray.*takes traffic from the network 10.0.2.0/24"

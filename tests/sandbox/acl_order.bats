@@ -171,6 +171,7 @@ TOML
 }
 
 @test "generated ACLs are not reported as shadowed" {
+  echo 'dns-servers = "10.0.1.53"' >> "$file"
   echo 'acls.all = { direction = "from-lport", priority = 2000, match = "ip", action = "drop", options = { apply-after-lb = "true" } }' >> "$file"
   with_egress 'tcp = 22' 'allow-dns = "any"'
   run -0 kiln validate

@@ -75,6 +75,7 @@ nbctl() { kiln exec --sandbox -- ovn-nbctl "$@"; }
 }
 
 @test "verify and trace judge the rows of the sandbox, also for workloads" {
+  sed -i '/^on-failed-check/d' "$file" # with it, a sandbox does not record the checks between workloads
   run -1 kiln verify --sandbox
   [[ $output != *"passed"* ]]
   apply --sandbox
