@@ -16,6 +16,9 @@ example() {
   for node in n2 n3; do key "$node" 'services = ["chassis", "switch"]'; done
 }
 
+# For scenarios that break the only gateway, or that change the hosts below it, on purpose.
+without_safety() { sed -i '/^\[safety\]/,/^$/d' "$file"; }
+
 # at_peer PEER LINE...: of its `router bgp`.
 at_peer() {
   local peer=$1 line words=()

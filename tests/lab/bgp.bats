@@ -126,7 +126,7 @@ tells() { run kiln status "$file"; shows "$1"; }
   for told in 'n2/bird /etc/bird/bird.conf' 'n2/bird session on veth3-bgp disabled' 'vrf/n2 table' 'vrf/n2 veth2-bgp' \
     'n2/bird runs with' 'bgp-ports/n2 veth2-brg' 'n3/frr runs with' 'vrf/n3 rule' nat/r1/vm1 'web protocol udp'; do shows "$told"; done
   [[ $output != *canary* ]]
-  run -0 apply
+  run -0 apply --allow-loss 203.0.113.80 # the VIP for UDP, which the edit has created
   run -1 on n2 sh -c 'grep canary /etc/bird/bird.conf.kiln-edited-*'
   on n2 sh -c 'grep "debug protocols" /etc/bird/bird.conf.kiln-edited-* && rm /etc/bird/bird.conf.kiln-edited-*'
   carries
@@ -217,7 +217,9 @@ all_bfd_is_up() { [ "$(kiln status "$file" --json | grep -Ec '"bfd": ?"Up"')" = 
 @test "without the key nothing is left but a rule, and what others have" {
   cp unnumbered.toml "$file"
   sed -i '/^bgp = {/d; /^\[\[routers.r1.uplink/,/^$/d; /^\[routers.r1.nat/,/^$/d; /^load-balancers = /d; /^\[load-balancers/,/^$/d' "$file"
-  run -0 apply --allow-delete 100
+  run -4 apply --allow-delete 100
+  shows "router/r1 loses"
+  run -0 apply --allow-delete 100 --allow-loss router/r1 --allow-loss '203.0.113.*'
   for node in n2 n3; do
     run -0 on "$node" sh -c 'ip -br link; ip route show table all; ovs-vsctl show; ovs-vsctl get open . external_ids
       ls -R /etc/kiln /etc/bird /etc/frr /etc/systemd/system; pgrep -l "bird|zebra"; true'

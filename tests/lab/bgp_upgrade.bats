@@ -10,6 +10,7 @@ setup_file() {
   lab_setup --nodes 1
   lab up --nodes 2 --kernel
   example
+  without_safety
   sed -i 's/"n2", "n3"/"n2"/' "$file"
 }
 teardown_file() { lab_teardown; }

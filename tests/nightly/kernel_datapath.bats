@@ -9,6 +9,7 @@ setup_file() {
   lab_setup --nodes 1
   lab up --nodes 3 --kernel=built
   example
+  without_safety
   sed -i '/^\[nodes.n2\]/,$ { /netdev/d }; s/^node = "n1"/node = "n{n+1}"/' "$file"
 }
 teardown_file() { lab_teardown; }
