@@ -128,7 +128,8 @@ class MixedMtus(unittest.TestCase):
     def test_the_vlan_receives_full_packets_from_a_server_that_ignores_icmp(self):
         addresses = self.host_that_ignores_icmp(92).addresses()
         guests = [self.near, self.far, self.hidden]
-        self.assertEqual(self.bed.failures([Connection(guest, address, "tcp", 443) for guest in guests for address in addresses]), [])
+        connections = [Connection(guest, address, "tcp", 443) for guest in guests for address in addresses]
+        self.assertEqual(self.bed.failures(connections), [])
         # Only the packets of the other guests pass a tunnel on their way to the gateway.
         self.assertEqual([self.near.mtu_to(address) for address in addresses], [1500, 1500])
 

@@ -303,7 +303,8 @@ no_warnings() {
   shows "$(at '^nexthops'):*needs-unmanaged-part*$(at '^nexthop '):*needs-unmanaged-part"
   run -3 apply
   shows "$(at '^nexthops'):*the next hop 10.9.0.1 is in no network of router edge"
-  ovn-nbctl lrp-add edge theirs 02:00:00:00:00:71 10.9.0.2/24
+  ovn-nbctl lrp-add edge theirs 02:00:00:00:00:71 10.9.0.2/24 peer=hop \
+    -- lr-add other -- lrp-add other hop 02:00:00:00:00:72 10.9.0.1/24 peer=theirs -- lrp-add other far 02:00:00:00:00:73 10.3.0.1/24
   run -0 apply
   no_warnings
   ovn-nbctl lrp-del theirs
