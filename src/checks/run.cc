@@ -62,6 +62,17 @@ void note_outside_answers(CheckResult& check) {
     check.notes.push_back("the simulated outside answered for " + join(addresses, ", "));
 }
 
+/// A router answers ARP for a VIP only within the networks of its port.
+void note_assumed_routes(const Network& network, CheckResult& check) {
+  for (const auto& [probe, outcome] : check.probes)
+    if (const Ip vip = probe.destination().ip;
+        probe.from.is_outside && outcome.verdict == Verdict::allow &&
+        !std::ranges::all_of(network.translations_of(vip), &Translation::is_nat) &&
+        network.physical_owners(vip).empty())
+      add_once(check.notes, "it assumes that the outside routes " + vip.text() +
+                                " to the router, which does not answer ARP for it");
+}
+
 void note_path_mtu(CheckResult& check) {
   for (const auto& [probe, outcome] : check.probes)
     if (outcome.verdict == Verdict::allow && outcome.mtu != 0)
@@ -93,6 +104,7 @@ void add_results(std::span<Examination> results, const Forwarding& forwarding, C
     for (const Sent& sent : outcome.attempts) check.ports.insert(sent.receiver);
   note_one_way_traffic(check);
   note_outside_answers(check);
+  note_assumed_routes(forwarding.network(), check);
   note_path_mtu(check);
 }
 

@@ -79,6 +79,7 @@ std::string example_text(const InitAnswers& answers) {
       "# Example: a subnet with a security group. To use it, uncomment the lines below.\n"
       "# [switches.ls1]\n"
       "# subnet = \"172.16.255.0/24\"\n"
+      "# dns = false\n"
       "# ports.\"vm[1-2]\" = { security-groups = [\"vms\"] }\n"
       "# [security-groups.vms]\n"
       "# ingress = [{ from = \"@vms\", icmp = true }]\n";

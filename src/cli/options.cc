@@ -78,7 +78,7 @@ const std::vector<ExitMeaning>& exit_meanings() {
       {3, "The configuration is invalid, or `fmt --check` found a file that needs formatting."},
       {4,
        "A safety check stopped the command. For example: the plan was not approved, it would break a check, "
-       "it exceeds the deletion "
+       "it has a loss that is not accepted, it exceeds the deletion "
        "limit, lost members may still return, the hosts' CA or database is missing, an include pattern no "
        "longer matches any file, the deployment is not healthy enough to reboot, or an upgrade is waiting "
        "for members or for `soak`."},

@@ -212,12 +212,12 @@ std::string command_that_allows(const engine::Refusal& refusal, const Arguments&
   const std::size_t deletions = std::max(refusal.deletions, arguments.allow_delete);
   std::vector<std::string> subjects = arguments.allowed_losses;
   subjects.insert(subjects.end(), refusal.losses.begin(), refusal.losses.end());
-  return fmt::format("\nto {}: kiln {}{}{}{}{} {}",
-                     refusal.losses.empty() ? "allow these deletions" : "accept them",
-                     arguments.command == "reboot" ? "reboot" : "apply",
-                     arguments.auto_approve && !refusal.losses.empty() ? " --auto-approve" : "",
-                     deletions == 0 ? "" : fmt::format(" --allow-delete={}", deletions),
-                     options_to_accept(subjects), target_options(arguments), quote(arguments.file));
+  return fmt::format(
+      "\nto {}: kiln {}{}{}{}{} {}", refusal.losses.empty() ? "allow these deletions" : "accept them",
+      arguments.command == "reboot" ? "reboot" : "apply",
+      arguments.auto_approve && !refusal.losses.empty() ? " --auto-approve" : "",
+      deletions == 0 ? "" : fmt::format(" --allow-delete={}", deletions), options_to_accept(subjects),
+      target_options(arguments), arguments.file.contains(' ') ? quote(arguments.file) : arguments.file);
 }
 
 }  // namespace

@@ -111,7 +111,8 @@ TEST(Pins, are_written_in_their_stored_format) {
 
 TEST(Pins, that_are_stale_are_warnings) {
   EXPECT_THAT(findings(load_pinned(web(""), kPinOfA)), ElementsAre("stale-pin site.pins:3"));
-  const Loaded renumbered = load_pinned("[switches.web]\nsubnet = '10.0.2.0/24'\nports.a = {}\n", kPinOfA);
+  const Loaded renumbered =
+      load_pinned("[switches.web]\nsubnet = '10.0.2.0/24'\ndns = false\nports.a = {}\n", kPinOfA);
   EXPECT_THAT(findings(renumbered), ElementsAre("stale-pin site.pins:3"));
   EXPECT_TRUE(renumbered.desired.has_value());
 }

@@ -113,7 +113,10 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
   planner::PlanLosses found = planner::losses_of(planned.plan, *context, *rows);
   if (source) judge_saved_plan(planned.plan, *context, found);
   if (!source && !found.harmful.empty()) KILN_TRY(defer_harm(planned, *context, rows, found, seams.random));
-  if (!source) planner::order_gateway_moves(planned.plan, found.moves);
+  if (!source) {
+    planner::order_gateway_moves(planned.plan, found.moves);
+    std::ranges::move(found.warnings, std::back_inserter(planned.plan.warnings));
+  }
   planned.plan.losses = std::move(found.losses);
   planned.plan.impacts = std::move(found.impacts);
   if (source) findings.unchecked.clear();  // a saved plan keeps its warnings and its id

@@ -155,10 +155,14 @@ Diag as_mistake(const RowFinding& finding, const Desired& desired) {
 }
 
 std::vector<Span> confirmed_in(const network::Report& report, const Desired& desired) {
-  std::set<std::tuple<const Row*, std::string, std::string>> open;
+  // A next hop can be in the router's network, and still be a dead end.
+  const auto is_dead_end = [](const std::string& slug) {
+    return slug == "dead-end" || slug == "unanswered-next-hop";
+  };
+  std::set<std::tuple<const Row*, std::string, std::string, bool>> open;
   for (const RowFinding& finding : report.findings)
     for (const std::string& key : {finding.key, std::string()})
-      open.emplace(finding.row, key, finding.detail);
+      open.emplace(finding.row, key, finding.detail, is_dead_end(finding.slug));
   std::map<Span, bool> holds;  // the rows of a range share a place
   for (const Assumption& one : desired.assumptions) {
     bool& all = holds.try_emplace(one.place, true).first->second;
@@ -168,7 +172,7 @@ std::vector<Span> confirmed_in(const network::Report& report, const Desired& des
       continue;
     }
     const Row* row = report.model.find(*kind, one.row.name);
-    all = all && row != nullptr && !open.contains({row, one.key, one.detail}) &&
+    all = all && row != nullptr && !open.contains({row, one.key, one.detail, is_dead_end(one.slug)}) &&
           is_judged(one.slug, *kind, desired);
   }
   std::vector<Span> places;

@@ -3,5 +3,5 @@ kiln_layer(model RANK 2
     lease.cc logging.cc look.cc loss.cc plan.cc plan_summary.cc reason.cc row.cc run_input.cc run_record.cc
     service.cc silence.cc slugs.cc spec.cc state.cc step_role.cc traffic.cc
   DEPENDS base ovsdb pki
-  TESTS id_test.cc lease_test.cc plan_field_test.cc silence_test.cc step_role_test.cc)
+  TESTS id_test.cc lease_test.cc loss_test.cc plan_field_test.cc silence_test.cc step_role_test.cc)
 kiln_page(model messages "${PROJECT_SOURCE_DIR}/docs/reference/messages.md")

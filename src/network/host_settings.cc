@@ -72,6 +72,10 @@ std::optional<int> mtu_of_switch(const Row& on) {
   return offered ? offered : announced_mtu(on);
 }
 
+bool has_resolver_option(const Row& on) {
+  return !on.entry("dhcp-options", "dns_server").empty() || !on.entry("dhcpv6-options", "dns_server").empty();
+}
+
 Ip link_local_of(Mac mac) {
   return eui64_address({{true, Number{0xfe80} << 112U}, 64}, mac);
 }

@@ -24,6 +24,9 @@ std::optional<int> announced_mtu(const Row& on);
 /// The same, unless `dhcp-options` overrides it.
 std::optional<int> mtu_of_switch(const Row& on);
 
+/// True if `dhcp-options` or `dhcpv6-options` of a configured switch name a resolver.
+bool has_resolver_option(const Row& on);
+
 struct HostRoute {
   Prefix prefix;
   std::optional<Ip> gateway = {};  ///< nothing for a network on the link

@@ -143,7 +143,7 @@ void Ways::route(const Row& router, const Ip& destination, const Way& way, std::
     else if (next.is_dead())
       end(next, link == nullptr || !link->is_enabled()
                     ? entry->port->subject() + " does not lead to " + hop.text()
-                    : fmt::format("no port on {} has {}", link->on->subject(), hop.text()));
+                    : fmt::format("no enabled port on {} has {}", link->on->subject(), hop.text()));
     else if (next.end.kind == Neighbour::Kind::router)
       arrive(*next.end.port, destination, next, ways);
     else
@@ -162,8 +162,8 @@ std::vector<Way> Ways::from(const Row& start, const Ip& destination) {
     for (const Link& link : model_.links_of(start))
       if (link.is_enabled()) arrive(*link.router_port, destination, {}, ways);
   if (ways.empty() || near.kind == Neighbour::Kind::outside)
-    ways.push_back(
-        {.end = near, .why = fmt::format("no port on {} has {}", start.subject(), destination.text())});
+    ways.push_back({.end = near,
+                    .why = fmt::format("no enabled port on {} has {}", start.subject(), destination.text())});
   return ways;
 }
 

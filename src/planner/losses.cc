@@ -7,14 +7,17 @@
 #include <utility>
 #include <variant>
 
+#include "base/text.h"
 #include "catalog/catalog.h"
 #include "health/live_network.h"
 #include "network/losses/losses.h"
 #include "resources/daemon_status.h"
+#include "resources/ids.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/shared_list.h"
 #include "resources/ovs/unwanted_chassis.h"
+#include "resources/ovs/unwanted_workload.h"
 #include "resources/provider/object_name.h"
 
 namespace kiln::planner {
@@ -29,45 +32,58 @@ const char* stopping_verb(const Change& change, const Desired& desired) {
                                                                                               : nullptr;
 }
 
+/// The plan's change of a resource, or null if it has none or defers it.
+const Change* change_made_to(const Plan& plan, const ResourceId& id) {
+  const auto change = std::ranges::lower_bound(plan.changes, id, {}, &Change::id);
+  return change == plan.changes.end() || change->id != id || change->verb == Verb::defer ? nullptr : &*change;
+}
+
 /// Who is plugged into the live ports.
 class LiveGuests {
  public:
-  LiveGuests(const resources::Context& context, const network::Model& after)
+  LiveGuests(const Plan& plan, const resources::Context& context, const network::Model& after)
       : bindings_(health::live_bindings(context)), after_(after) {
     for (const auto& [name, workload] : context.desired.workloads)
       workloads_.emplace(workload.port, &workload);
     for (const auto& [node, spec] : context.desired.nodes)
       if (const auto* rows = context.facts.seen<RowsSeen>(node, resources::interfaces_look()))
-        for (const auto& [uuid, row] : rows->rows())
-          if (const ovsdb::Value& ids = column(row, "external_ids"); const auto port = ids.at("iface-id"))
+        for (const auto& [uuid, row] : rows->rows()) {
+          const ovsdb::Value& ids = column(row, "external_ids");
+          const std::optional<ResourceId> owner =
+              read_owner_mark(context.desired.cluster.name, ids.at(kOwnerKey).value_or(""));
+          if (const auto port = ids.at("iface-id"))
             interfaces_[*port] = {
                 .node = node,
-                .is_managed = ids.find(kOwnerKey) != nullptr,
+                .is_managed = owner.has_value(),
+                .is_changed = owner && (change_made_to(plan, *owner) != nullptr ||
+                                        change_made_to(plan, resources::unwanted_workload_id(
+                                                                 owner->name, node)) != nullptr),
                 .is_bound = resources::is_active(context.facts, node, resources::kControllerUnit)};
+        }
   }
 
   std::optional<network::Guest> on(const network::Row& port) const {
     network::Guest guest;
     const std::string name = port.name();
-    const auto interface = interfaces_.find(name);
-    const bool has_interface = interface != interfaces_.end();
+    const auto found = interfaces_.find(name);
+    const Interface* const interface = found == interfaces_.end() ? nullptr : &found->second;
     if (bindings_) {
       const auto bound = bindings_->find(name);
       if (bound == bindings_->end()) return std::nullopt;
       guest.chassis = bound->second;
-    } else if (has_interface && interface->second.is_bound) {
-      guest.chassis = interface->second.node;
+    } else if (interface != nullptr && interface->is_bound) {
+      guest.chassis = interface->node;
     } else {
       const std::optional<bool> is_up = port.column("up").as_bool();
       if (is_up == false) return std::nullopt;
       guest.is_seen = is_up.has_value();
     }
     // kiln does not change an interface that a hypervisor has added to Open vSwitch.
-    if (has_interface && !interface->second.is_managed) return guest;
+    if (interface != nullptr && !interface->is_managed) return guest;
     const network::Row* const now = after_.find(*port.kind, port.uuid);
     const auto workload = workloads_.find((now == nullptr ? port : *now).label());
-    if (workload == workloads_.end() || (has_interface && workload->second->node != interface->second.node))
-      return has_interface && !is_named_by_workload(name) ? std::nullopt : std::optional(guest);
+    if (workload == workloads_.end() || (interface != nullptr && workload->second->node != interface->node))
+      return interface != nullptr && interface->is_changed ? std::nullopt : std::optional(guest);
     guest.is_replugged = true;
     guest.is_readdressed = workload->second->has_namespace() && !workload->second->dhcp;
     return guest;
@@ -77,18 +93,14 @@ class LiveGuests {
   struct Interface {
     HostName node;
     bool is_managed = false;
+    bool is_changed = false;  ///< the plan updates or removes its workload
     bool is_bound = false;
   };
 
-  bool is_named_by_workload(const std::string& port) const {
-    const auto [first, end] = workloads_.equal_range("");
-    return std::any_of(first, end, [&](const auto& one) { return one.second->iface_id == port; });
-  }
-
   const health::Bindings& bindings_;
   const network::Model& after_;
-  std::multimap<std::string, const WorkloadSpec*> workloads_;  ///< by the key of the port
-  std::map<std::string, Interface> interfaces_;                ///< by the name of the port
+  std::map<std::string, const WorkloadSpec*> workloads_;  ///< by the key of the port
+  std::map<std::string, Interface> interfaces_;           ///< by the name of the port
 };
 
 /// The chassis that run now. Those of a sandbox are not the deployment's.
@@ -131,7 +143,7 @@ network::Environment chassis_after(network::Environment chassis, const Plan& pla
 
 network::Losses compare_with_live(const Plan& plan, const resources::Context& context,
                                   const health::PlannedRows& rows, network::Usage usage) {
-  const LiveGuests guests(context, rows.model());
+  const LiveGuests guests(plan, context, rows.model());
   usage.guest_on = [&](const network::Row& port) { return guests.on(port); };
   usage.active_chassis = [&](const network::Gateway& gateway) {
     return health::active_chassis(context, gateway);
@@ -159,10 +171,7 @@ std::vector<ResourceId> changes_of_rows(const Plan& plan, const std::vector<cons
                                         const HostName& node = {}) {
   std::vector<ResourceId> ids{{kChassisKind, node}};
   for (const network::Row* row : rows) ids.push_back({row->kind->name, std::string(row->marked_key())});
-  std::erase_if(ids, [&](const ResourceId& id) {
-    const auto change = std::ranges::lower_bound(plan.changes, id, {}, &Change::id);
-    return change == plan.changes.end() || change->id != id || change->verb == Verb::defer;
-  });
+  std::erase_if(ids, [&](const ResourceId& id) { return change_made_to(plan, id) == nullptr; });
   return ids;
 }
 
@@ -177,8 +186,13 @@ PlanLosses losses_of(const Plan& plan, const resources::Context& context, const 
       if (change.verb == Verb::remove) usage.removed.insert(change.id.name);
     }
   network::Losses found = compare_with_live(plan, context, rows, std::move(usage));
-  PlanLosses result{
-      .losses = std::move(found.all), .impacts = std::move(found.impacts), .harmful = {}, .moves = {}};
+  PlanLosses result;
+  result.losses = std::move(found.all);
+  result.impacts = std::move(found.impacts);
+  if (!found.renamed_names.empty())
+    result.warnings.push_back("these DNS names of running guests follow the rename, and stop resolving: " +
+                              join(found.renamed_names, ", ") +
+                              "; to keep them, set `dns-name` of the port or `dns-domain` of the switch");
   if (context.options.destroys) return result;
   for (const network::Harm& harm : found.harms) {
     const bool is_optional = !harm.subject.empty();
@@ -214,6 +228,9 @@ std::vector<Loss> losses_of_reboots(const std::vector<HostName>& nodes, const re
 }
 
 bool needs_bindings(const Plan& plan, const Desired& desired) {
+  // No other plan for a sandbox reads them.
+  if (desired.mode() == Mode::sandbox)
+    return std::ranges::any_of(plan.changes, [](const Change& one) { return one.verb != Verb::create; });
   return std::ranges::any_of(plan.changes, [&](const Change& change) {
     const bool is_port = change.id.kind == catalog::logical_switch_port().name ||
                          change.id.kind == catalog::logical_router_port().name;
@@ -233,8 +250,9 @@ void order_gateway_moves(Plan& plan, const GatewayMoves& moves) {
     std::vector<StepNeed> needs;
     for (const Step& step : plan.steps)
       if (step.host == node && !late.contains(step.id) &&
-          std::ranges::any_of(step.resources, [](const ResourceId& one) {
-            return one.kind == kChassisKind || one.kind == kBridgeKind || one.kind == "chassis-options";
+          std::ranges::any_of(step.resources, [&](const ResourceId& one) {
+            return one.kind == kChassisKind || one.kind == kBridgeKind ||
+                   one == resources::chassis_options_id(step.host);
           }))
         needs.push_back({step.id, "the next chassis of a gateway must work first"});
     if (needs.empty()) continue;

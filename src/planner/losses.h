@@ -19,6 +19,7 @@ using GatewayMoves = std::map<ResourceId, HostName>;
 struct PlanLosses {
   std::vector<Loss> losses;
   std::vector<Impact> impacts;
+  std::vector<std::string> warnings;
   HeldChanges harmful;  ///< the changes of the plan that are wrong under any setting
   GatewayMoves moves;
 };

@@ -13,8 +13,10 @@
 #include "match/lexer.h"
 #include "network/gateways.h"
 #include "network/ports.h"
+#include "network/translations.h"
 #include "planner/access/address_owners.h"
 #include "resources/nb/rows.h"
+#include "resources/rows/hold.h"
 #include "resources/rows/owned.h"
 #include "rows/columns.h"
 #include "rows/owner.h"
@@ -69,10 +71,13 @@ class Protection {
     }
   }
 
-  HeldChanges held() {
+  HeldChanges held(const std::vector<Uuid>& ports) {
     for (const auto& [row, words] : leaving_)
       if (rows::is_protected(*row->columns))
         keep_whole(*row, "the protected " + row->subject() + " needs it");
+    for (const Uuid& uuid : ports)
+      if (const network::Row* port = model_.find(catalog::logical_switch_port(), uuid); !kept_.contains(port))
+        keep_whole(*port, "the protected workload on " + port->subject() + " needs it");
     for (std::size_t known = 0; known != kept_.size();) {
       known = kept_.size();
       for (const auto& [row, words] : leaving_)
@@ -125,6 +130,10 @@ class Protection {
     if (row.kind != &catalog::logical_switch() && row.kind != &catalog::logical_router())
       words_.emplace(row.name().empty() ? *rows::mark_of(*row.columns) : row.name(), why);
     for (const std::string& word : leaves->second) named_.emplace(word, why);
+    if (row.kind == &catalog::load_balancer())
+      for (const network::Translation& vip : vips_of(row)) words_.emplace(vip.outer.ip.text(), why);
+    if (const auto nat = row.kind == &catalog::nat() ? read_nat(row) : std::nullopt; nat && nat->is_inbound)
+      words_.emplace(nat->external.text(), why);
     if (row.parent != nullptr) keep(*row.parent, why);
     for (const RowKey& key : row.kind->keys)
       if (key.refers_to && row.kind != &catalog::port_group())
@@ -145,10 +154,10 @@ class Protection {
   const std::string* why_needed(const network::Row& row, const Words& words) const {
     if (const auto named = named_.find(row.name()); named != named_.end() && !named->first.empty())
       return &named->second;
-    for (const char* key : {"ports", "load-balancers"})
-      if (row.kind == (key[0] == 'p' ? &catalog::port_group() : &catalog::load_balancer_group()))
-        for (const network::Row* member : model_.references(row, key))
-          if (const auto kept = kept_.find(member); kept != kept_.end()) return &kept->second;
+    const bool has_ports = row.kind == &catalog::port_group();
+    if (has_ports || row.kind == &catalog::load_balancer_group())
+      for (const network::Row* member : model_.references(row, has_ports ? "ports" : "load-balancers"))
+        if (const auto kept = kept_.find(member); kept != kept_.end()) return &kept->second;
     // The ports of other guests stand by themselves.
     return row.kind == &catalog::logical_switch_port() && is_host_port(row) ? nullptr : why_named(words);
   }
@@ -203,7 +212,10 @@ HeldChanges held_for_protection(const Plan& plan, const resources::Context& cont
            std::ranges::any_of(rows->owned(context.mark(change.id)),
                                [&](const Uuid& uuid) { return rows::is_protected(rows->rows().at(uuid)); });
   };
-  return std::ranges::any_of(plan.changes, is_protected) ? Protection(plan, context).held() : HeldChanges();
+  if (plan.deferred() == 0) return {};
+  const std::vector<Uuid> ports = resources::protected_ports(context);
+  if (ports.empty() && std::ranges::none_of(plan.changes, is_protected)) return {};
+  return Protection(plan, context).held(ports);
 }
 
 }  // namespace kiln::planner

@@ -165,6 +165,7 @@ TEST(SavedPlan, keeps_the_findings_that_have_no_step) {
   plan.troubles = {{{"northd", "n1"}, "n1", "ovn-northd is paused", "resume it"}};
   plan.troubles.push_back(
       {{"acl", "g/x"}, kCluster, "no field", "correct it", Passing::soon, {"kiln.toml", 3, 1, 3, 9}});
+  plan.losses = {{"ls1/vm1", "its binding", "it is renamed", "set `name`", Loss::Status::refused}};
   plan.impacts = {{"the plan deletes 1 bound port", {"ls1-vm1 on n1"}}};
   EXPECT_EQ(schema_problems("schemas/plan.schema.json", json::parse(saved_plan_text(saved(plan)))), "");
   plan.beside = {{"ACL", "of ls1: drop", true}};

@@ -24,7 +24,7 @@ kiln_layer(resources RANK 5
     relay/relay.cc relay/remotes.cc relay/state.cc relay/unit.cc
     rows/adoption.cc rows/exclusive.cc rows/global_marks.cc rows/hold.cc rows/newer_values.cc rows/owned.cc
     rows/references.cc rows/referrers.cc rows/renames.cc rows/row_comparer.cc rows/unchanged_rows.cc
-    rows/unwanted_row.cc rows/wanted_row.cc
+    rows/shared_vips.cc rows/unwanted_row.cc rows/wanted_row.cc
   DEPENDS base ovsdb pki model catalog rows network
   LINK nlohmann_json::nlohmann_json
   TESTS

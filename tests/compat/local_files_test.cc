@@ -220,7 +220,7 @@ TEST(PinsFormat1, give_the_ports_their_addresses_without_a_database) {
                                      {{"kiln.toml", sample_text("be525148", "addresses/kiln.toml")},
                                       {"kiln.pins", sample_text("be525148", "addresses/kiln.pins")}});
   ASSERT_EQ(ran.code, ExitCode::done) << ran.err;
-  EXPECT_EQ(ran.err, "");
+  EXPECT_TRUE(ran.err.contains("[no-resolver]") && ran.err.ends_with("kiln.toml: 1 warning\n")) << ran.err;
   json stored = json::parse(sample_text("be525148", "addresses/ports.json"));
   for (json& port : stored.at("ports")) port.erase("state");
   expect_contains(json::parse(ran.out), stored);

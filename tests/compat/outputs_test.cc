@@ -68,6 +68,7 @@ Plan full_plan() {
   plan.troubles.push_back(kTrouble);
   plan.troubles.back().place = {"kiln.toml", 1, 1, 1, 2};
   plan.impacts = {{"", {""}}};
+  plan.losses = {{"a/vm1", "its binding", "it is renamed", "set `name`"}};
   plan.beside.emplace_back();
   plan.release_notes.emplace_back().touches = {""};
   plan.digests = {{"kiln.toml", ""}};

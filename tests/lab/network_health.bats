@@ -43,8 +43,11 @@ at() { echo "$(basename "$file"):$(grep -n -m 1 -- "$1" "$file" | cut -d: -f1)";
   on n1 ovn-nbctl --timeout=60 wait-until Logical_Switch_Port their-vm up=true
   key n2 'state = "maintenance"'
   run -0 kiln plan "$file"
-  shows "draining n2 disconnects 2 bound ports: ls1-vm2, their-vm (unmanaged)"
-  shows "draining n2 stops the last chassis of 1 gateway: gateway port edge-out of router edge"
+  shows "node/n2 loses*draining n2 disconnects 2 bound ports: ls1/their-vm, ls1/vm2"
+  shows "router/edge loses its last working gateway: draining n2 stops its last chassis"
+  run -0 kiln plan "$file" --json
+  shows "draining n2 disconnects 2 bound ports*ls1-vm2*their-vm (unmanaged)"
+  shows "draining n2 stops the last chassis of 1 gateway*gateway port edge-out of router edge"
   sed -i '/^\[\[checks\]\]/,/^$/d' "$file"
   run -0 apply
   run -0 kiln status "$file"

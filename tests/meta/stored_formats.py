@@ -19,6 +19,8 @@ NOT_STORED = {
     "kiln-bgp-links", "kiln-bridge-", "kiln-copy", "kiln-firewall", "kiln-guard", "kiln-provider", "kiln-reach", "kiln-relay",
     "kiln-sandbox", "kiln-sandbox-", "kiln-ssh-", "kiln-stopped", "kiln-support", "kiln-support-", "kiln-witness",
     "kiln-podman", "kiln-workload-", "/var/lib/kiln/install",
+    # A key of routers whose value is only changed, and never read.
+    "kiln-recompute",
     # Files that are generated from the configuration.
     "/etc/kiln/firewall", "/etc/kiln/log-", "/etc/kiln/ovn", "/etc/kiln/ovn-controller", "/etc/kiln/ovn-nb", "/etc/kiln/ovn-northd",
     # Empty lock files.

@@ -33,7 +33,7 @@ std::string network_text(unsigned seed, bool with_shorthands, bool with_groups) 
           "'02:00:00:00:00:0{0}', ip = '10.0.{0}.9' }}\n");
     else
       add("[routers.r{0}.ports.s{0}]\nnetworks = ['10.0.{0}.1/24']\n[switches.s{0}.ports]\nvm.addresses = "
-          "['02:00:00:00:00:0{0} 10.0.{0}.9']\n"
+          "['02:00:00:00:00:0{0} 10.0.{0}.9']\nvm.port-security = true\n"
           "up = {{ type = 'router', addresses = ['router'], options.router-port = 'r{0}-s{0}' }}\n");
     if (one_in(2))
       add("[routers.r{0}.nat.a]\ntype = 'snat'\nexternal-ip = '203.0.113.1'\nlogical-ip = '10.0.{0}.0/24'\n");

@@ -166,7 +166,9 @@ applied_unchanged() {
   plug s-a
   network 10.0.1.0/24 'ports.b.moved = "s/a"'
   run -0 kiln plan
-  shows 'Interrupts*disconnects*1 bound port: s-a on sandbox (to keep it, set name = "s-a" in port s/b)'
+  shows 'Losses*s/a loses its binding*to keep it, set name = "s-a" in port s/b'
+  run -0 impacts
+  shows 'disconnects, 1 bound port: s-a on sandbox (to keep it, set name = "s-a" in port s/b)'
   network 10.0.1.0/24 'ports.b = { moved = "s/a", name = "s-a" }'
   [ -z "$(impacts)" ]
   network 10.0.1.0/24 'ports.a = { mac = "02:00:00:00:00:01", ip = "10.0.1.2" }'

@@ -209,8 +209,10 @@ healthy() { kiln plan --detailed-exitcode && kiln status && kiln doctor; }
   plug ls1-busy
   cp base.toml "$file"
   run -0 kiln plan
-  shows "the plan deletes 1 bound port: ls1-busy on sandbox "
-  shows "the plan deletes 1 gateway: gateway port edge-out of router edge on sandbox (its last gateway)"
+  shows "ls1/busy loses its binding: the plan deletes the port"
+  shows "router/edge loses its last working gateway: the plan deletes gateway port edge-out of router edge"
+  run -0 kiln plan --json
+  shows "ls1-busy on sandbox*gateway port edge-out of router edge on sandbox (its last gateway)"
   without_southbound
   [ "$(kiln plan --json | field impacts.0.names.0)" = ls1-busy ]
 }
@@ -352,6 +354,7 @@ no_warnings() {
   [ -n "$(ovn-nbctl list ACL)" ]
   ovn-nbctl create Address_Set name=blocked addresses=192.0.2.7
   healthy
+  ovn-nbctl acl-del db # a drop that works would stay
   sed -i 's/ip4.src == $blocked/ipv4/' "$file"
   run -0 kiln validate
   shows "warning:*bad-match"

@@ -34,11 +34,11 @@ vip() { echo "load-balancers.l = { router = \"r\", vips = { \"$1:80\" = \"web/we
     for address in 203.0.113.{50..53}; do
       with "$("$use" "$address")"
       run -0 kiln plan
-      shows "warning: *$address on physical network ?public? ?duplicate-ip"
+      shows "warning: *$address on physical network ?public?"
     done
     with "$("$use" 203.0.113.54)"
     run -0 kiln plan
-    [[ $output != *duplicate-ip* ]]
+    [[ $output != *"on physical network"* ]]
   done
 }
 
@@ -46,7 +46,7 @@ vip() { echo "load-balancers.l = { router = \"r\", vips = { \"$1:80\" = \"web/we
   ovn-nbctl set Logical_Switch_Port wire tag_request=9 tag=9
   with "$(floating_ip 203.0.113.50)" "$(vip 203.0.113.53)" 'safety.on-loss = "refuse"'
   run -0 apply
-  [[ $output != *duplicate-ip* ]]
+  [[ $output != *"on physical network"* ]]
   assert_converged
 }
 

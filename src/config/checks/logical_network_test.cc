@@ -335,7 +335,7 @@ TEST(LogicalNetwork, addresses_are_unique) {
 }
 
 TEST(LogicalNetwork, load_balancers) {
-  const std::string v6 = balancer(R"("[fd00::1]:80" = "[fd00::2]:80")");
+  const std::string v6 = balancer(R"("[fd00::1]:80" = "[fd00:2::11]:80")");
   const std::string two =
       "[switches.web]\nload-balancers = [\"l\", \"m\"]\n[load-balancers.l.vips]\n\"10.8.0.1:53\" = "
       "\"10.0.2.5:53\"\n"
@@ -355,7 +355,7 @@ TEST(LogicalNetwork, load_balancers) {
        R"(warning vip-hides-address at "10.0.1.11")", "`edge/s`"},
   });
   expect_clean({v6 + R"(selection-fields = ["ip_src", "ipv6_src"])", two + R"(protocol = "udp")",
-                balancer(R"("fd00::1:1" = "fd00::2:1")"),
+                balancer(R"("fd00::1:1" = "fd00:2::2:1")"),
                 balancer(R"("10.0.2.1:80" = "10.0.1.11:80")", "routers.edge") + kGateway});
 }
 

@@ -31,7 +31,12 @@ std::string with_uplink(const std::string& tables, const std::string& keys = "")
 }
 
 Loaded loaded_from(const std::string& lines) {
-  return load("kiln.toml", in_memory::SingleFile("cluster.name = 'c'\n" + lines));
+  // The backend or next hop of many tests.
+  const bool needs_port = lines.contains("= '10.0.1.9:") || lines.contains("nexthop = '10.0.1.9'");
+  return load("kiln.toml",
+              in_memory::SingleFile("cluster.name = 'c'\n" +
+                                    std::string(needs_port ? "switches.a.ports.nine.ip = '10.0.1.9'\n" : "") +
+                                    lines));
 }
 
 std::vector<std::string> slugs_of(const std::string& lines) {
@@ -259,7 +264,7 @@ TEST(SecurityWarnings, a_member_on_an_unconnected_network_can_be_forged_outside)
       "switches.a.ports.p.security-groups = 'g'\nsecurity-groups = { w = {}, g.ingress = [{ from = '@w' }] "
       "}\n"
       "switches.t.subnet = '192.168.5.0/24'\nswitches.t.ports.q.security-groups = 'w'");
-  EXPECT_THAT(slugs_of(lines), ElementsAre("ambiguous-group-address"));
+  EXPECT_THAT(slugs_of(lines), ElementsAre("ambiguous-group-address", "no-resolver"));
   EXPECT_THAT(slugs_of(lines + "switches.t.router = 'q'\nrouters.q.peers = 'r'"), IsEmpty());
 }
 

@@ -101,7 +101,8 @@ TEST(Shorthands, each_default_can_be_overridden) {
 
 TEST(Shorthands, slaac_addresses_follow_from_the_mac) {
   const Desired desired = expanded(
-      "[switches.s]\nsubnet = 'fd00:1::/64'\nipv6-mode = 'slaac'\nports.a.mac = '02:ac:10:ff:00:11'\n");
+      "[switches.s]\nsubnet = 'fd00:1::/64'\ndns = false\nipv6-mode = 'slaac'\nports.a.mac = "
+      "'02:ac:10:ff:00:11'\n");
   EXPECT_THAT(row_in(desired, catalog::logical_switch_port(), "s/a").texts("addresses"),
               ElementsAre("02:ac:10:ff:00:11 fd00:1::ac:10ff:feff:11"));
   EXPECT_THAT(desired.rows_of(catalog::dhcp_options()), IsEmpty());
@@ -180,14 +181,14 @@ TEST(Shorthands, a_written_address_does_not_displace_an_allocated_one) {
 TEST(Shorthands, an_address_that_the_configuration_mentions_is_not_allocated) {
   const Desired desired = expanded(
       "[routers.r.routes.x]\nip-prefix = '10.7.0.0/16'\nnexthop = '10.0.1.5'\n"
-      "[switches.s]\nsubnet = '10.0.1.0/29'\nrouter = 'r'\nports.b = {}\n"
+      "[switches.s]\nsubnet = '10.0.1.0/29'\nrouter = 'r'\nports.b.port-security = false\n"
       "ports.a = { ip = '10.0.1.2', allowed-addresses = ['10.0.1.3', '10.0.1.4'] }\n");
   EXPECT_EQ(allocated(desired, "s/b"), "10.0.1.6");
 }
 
 TEST(Shorthands, health_checks_take_an_address_from_the_pool_of_their_backends_only) {
   const Desired desired = expanded(
-      "[routers.r]\n[switches.full]\nsubnet = '10.0.2.0/29'\nports.'p[1-5]' = {}\n"
+      "[routers.r]\n[switches.full]\nsubnet = '10.0.2.0/29'\ndns = false\nports.'p[1-5]' = {}\n"
       "[switches.s]\nsubnet = ['10.0.1.0/24', 'fd00::/64']\nrouter = 'r'\npool = '10.0.1.100-10.0.1.199'\n"
       "ports.a.ip = ['10.0.1.11', 'fd00::11']\n[load-balancers.l]\nrouter = 'r'\nhealth-check = true\n"
       "vips = { '10.0.9.1:80' = 's/a', '[fd00:9::1]:80' = '[fd00::11]:80' }\n");

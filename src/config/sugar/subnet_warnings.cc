@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <tuple>
 
@@ -11,6 +12,7 @@
 #include "config/sugar/shorthands.h"
 #include "model/row.h"
 #include "model/spec.h"
+#include "network/host_settings.h"
 
 // Settings of a subnet that are valid, but do not work together or on the release in use.
 
@@ -20,9 +22,16 @@ namespace {
 /// OVN answers a query to any address, but DHCP offers a resolver only with a router or `dns-servers`.
 void warn_without_resolver(Expansion& to, const RowSpec& on) {
   const network::Row& row = to.model().at(on);
-  if (on.texts("subnet").empty() || !to.model().links_of(row).empty() || !on.texts("dns-servers").empty() ||
-      !row.entry("dhcp-options", "dns_server").empty() ||
-      !row.entry("dhcpv6-options", "dns_server").empty() ||
+  const bool has_gateway = !on.text("physnet").empty() || on.places.has("gateway");
+  const auto is_reachable = [&](const std::string& server) {
+    return has_gateway ||
+           std::ranges::any_of(on.texts("subnet"), [ip = Ip::parse(server)](const std::string& text) {
+             const std::optional<Prefix> subnet = Prefix::parse(text);
+             return !ip || !subnet || subnet->contains(*ip);
+           });
+  };
+  if (on.texts("subnet").empty() || !to.model().links_of(row).empty() ||
+      std::ranges::any_of(on.texts("dns-servers"), is_reachable) || network::has_resolver_option(row) ||
       std::ranges::all_of(to.desired().rows_in(on, catalog::logical_switch_port()), &RowSpec::generated))
     return;
   to.diags()
@@ -30,7 +39,8 @@ void warn_without_resolver(Expansion& to, const RowSpec& on) {
           "no-resolver", on.places.at("subnet"),
           fmt::format("guests on switch `{}` get no resolver, so the DNS names of its ports do not resolve",
                       on.name))
-      .help = "set `router` or `dns-servers` on the switch, or dns = false if its guests need no names";
+      .help = fmt::format("set `{}` on the switch, or dns = false if its guests need no names",
+                          has_gateway ? "dns-servers" : "router");
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include "engine/carry_out.h"
 #include "engine/converge.h"
 #include "engine/maintenance/maintenance.h"
+#include "engine/observation/defaults.h"
 #include "engine/safety/safeguards.h"
 #include "engine/safety/turn.h"
 
@@ -17,7 +18,15 @@ std::expected<RebootReport, Refusal> reboot_nodes(const Scope& scope, const RunI
   constexpr const char* kHeading = "cannot reboot any node";
   auto planned = plan_for(desired, session, observer);
   if (!planned) return std::unexpected(std::move(planned.error()));
-  const auto make_plan = [&] { return planner::plan_reboot(desired, planned->facts, planned->plan, scope); };
+  const auto make_plan = [&] {
+    // Rows that are as an earlier release wrote them work.
+    const std::size_t outdated =
+        outdated_rows(planned->plan, planned->desired, planned->facts, session.seams().random).size();
+    const Plan nothing;
+    return planner::plan_reboot(
+        desired, planned->facts,
+        outdated > 0 && outdated == planned->plan.changes.size() ? nothing : planned->plan, scope);
+  };
   const planner::RollingReboot reboot = make_plan();
   if (auto refusal = refusal_with(reboot.refusals, kHeading)) return std::unexpected(std::move(*refusal));
   observer.show_reboot(reboot);

@@ -27,6 +27,7 @@
 #include "network/model.h"
 #include "network/ports.h"
 #include "network/recipes/subnet_options.h"
+#include "network/translations.h"
 #include "ovsdb/prefetch.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
@@ -47,20 +48,32 @@ std::vector<Ip> kept_ips(const ovsdb::Row& columns) {
   return ips;
 }
 
+/// The addresses of the other switches on the same physical network and VLAN.
+void add_ips_of_segment(const network::Model& model, const network::Row& on, const std::optional<Uuid>& own,
+                        std::set<Ip>& ips) {
+  const auto localnet = std::ranges::find_if(model.special_ports(), [&](const network::Row* port) {
+    return physnet_of(*port) == on.text("physnet") && vlan_of(*port) == on.number("vlan").value_or(0);
+  });
+  if (localnet == model.special_ports().end()) return;
+  for (const network::AddressUse& use : address_owners(model, *(*localnet)->parent))
+    if (use.on->uuid != own && !use.is_mac()) ips.insert(use.ip());
+  for (const network::Row* other : model.segment_of(*(*localnet)->parent))
+    for (const network::Link& link :
+         other->uuid == own ? std::vector<network::Link>() : model.links_of(*other))
+      for (const network::Translation& vip : vips_on(model, link.router())) ips.insert(vip.outer.ip);
+}
+
 void add_live_ips(const resources::Context& context, config::LiveAddresses& live) {
   const ovsdb::Table& switches = resources::rows_seen(context.facts, catalog::logical_switch())->rows();
   const ovsdb::Table& ports = resources::rows_seen(context.facts, catalog::logical_switch_port())->rows();
   for (const auto& [name, on] : context.desired.rows_of(catalog::logical_switch())) {
     const std::optional<Uuid> uuid = resources::row_of(context, on);
+    if (!on.text("physnet").empty())
+      add_ips_of_segment(resources::live_model(context), on, uuid, live.on_switch[name]);
     if (!uuid) continue;
     for (const Uuid& member : ovsdb::column(switches.at(*uuid), "ports").as_uuids())
       if (const auto port = ports.find(member); port != ports.end())
         for (const Ip& ip : kept_ips(port->second)) live.on_switch[name].insert(ip);
-    if (on.text("physnet").empty()) continue;
-    const network::Model& model = resources::live_model(context);
-    const network::Row& row = *model.find(*on.kind, *uuid);
-    for (const network::AddressUse& use : address_owners(model, row))
-      if (use.on != &row && !use.is_mac()) live.on_switch[name].insert(use.ip());
   }
   for (const auto& [key, port] : context.desired.rows_of(catalog::logical_switch_port())) {
     if (network::allocation_of(port).ips.empty()) continue;

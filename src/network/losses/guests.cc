@@ -31,6 +31,27 @@ std::string to_keep(const char* key, const std::string& value, const Row& now) {
              : fmt::format("to keep it, set {} = {} in {} {}", key, value, now.kind->one, now.label());
 }
 
+bool may_send_as(const Row& port, Mac mac) {
+  const std::vector<std::string> entries = port.value("port-security").as_strings();
+  return entries.empty() || std::ranges::any_of(entries, [&](const std::string& entry) {
+           return parse_mac(entry.substr(0, entry.find_first_of(" ,"))) == mac;
+         });
+}
+
+bool may_send_from(const Row& port, const Prefix& network) {
+  const std::optional<std::vector<Prefix>> allowed = allowed_networks(port);
+  return !allowed || std::ranges::any_of(*allowed, [&](const Prefix& one) { return one.includes(network); });
+}
+
+/// True if port security drops what the port sends from its own addresses, as after an edit of one column.
+bool is_muted(const Row& port) {
+  const std::vector<Ip> ips = ips_of(port);
+  const std::optional<Mac> mac = parse_mac(mac_of(port));
+  return (mac && !may_send_as(port, *mac)) || (!ips.empty() && std::ranges::none_of(ips, [&](const Ip& ip) {
+           return may_send_from(port, Prefix::of(ip));
+         }));
+}
+
 /// The router ports that a guest on the switch can use.
 std::vector<const Row*> routers_near(const Model& model, const Row& on) {
   std::vector<const Row*> ports;
@@ -76,7 +97,7 @@ class GuestLosses {
       : to_(comparison), old_(old), guest_(std::move(guest)), now_(to_.next_port(old, guest_)) {}
 
   void add(HostsOfVersion& before, HostsOfVersion& after) {
-    if (!keeps_binding()) return;
+    if (!keeps_binding() || is_muted(old_)) return;
     if (!guest_.is_readdressed) check_addresses();
     check_link();
     const std::vector<HostAddress> later = after.near(*now_).learned_addresses(*now_);
@@ -135,13 +156,6 @@ class GuestLosses {
     return !to_.cut_off.contains(&old_);
   }
 
-  bool may_send_as(Mac mac) const {
-    const std::vector<std::string> entries = now_->value("port-security").as_strings();
-    return entries.empty() || std::ranges::any_of(entries, [&](const std::string& entry) {
-             return parse_mac(entry.substr(0, entry.find_first_of(" ,"))) == mac;
-           });
-  }
-
   void check_addresses() {
     std::vector<PortAddress> listed = addresses_of(*now_);
     // ovn-northd takes back what it has assigned.
@@ -154,15 +168,10 @@ class GuestLosses {
                  : fmt::format("to keep it, leave {} in `addresses` of port {}", value, now_->label());
     };
     if (const std::optional<Mac> mac = parse_mac(mac_of(old_));
-        mac &&
-        ((!takes_any && std::ranges::count(listed, mac, &PortAddress::mac) == 0) || !may_send_as(*mac)))
+        mac && ((!takes_any && std::ranges::count(listed, mac, &PortAddress::mac) == 0) ||
+                !may_send_as(*now_, *mac)))
       cut_off("its MAC address " + mac_text(*mac), "the port no longer has it",
               advice("mac", '"' + mac_text(*mac) + '"'), "the plan changes the MAC address of");
-    const std::optional<std::vector<Prefix>> allowed = allowed_networks(*now_);
-    const auto is_allowed = [&](const Prefix& network) {
-      return !allowed ||
-             std::ranges::any_of(*allowed, [&](const Prefix& one) { return one.includes(network); });
-    };
     const std::vector<Ip> held = ips_of(old_);
     for (const Ip& ip : held) {
       const auto has_it = [&](const PortAddress& one) {
@@ -175,7 +184,7 @@ class GuestLosses {
     std::vector<Prefix> used;
     std::ranges::transform(held, std::back_inserter(used), Prefix::of);
     for (const Prefix& network : allowed_networks(old_).value_or(used))
-      if (!is_allowed(network))
+      if (!may_send_from(*now_, network))
         to_.lose(old_, "its address " + network.text(), "port security no longer allows it");
   }
 
@@ -257,7 +266,9 @@ class GuestLosses {
     }
     if (!next.routes || guest_.is_readdressed || to_.cut_off.contains(&old_)) return;
     for (const HostRoute& route : routes)
-      if (route.gateway && std::ranges::none_of(*next.routes, [&](const HostRoute& one) {
+      if (route.gateway &&
+          to_.old_ways.neighbour(*old_.parent, *route.gateway).kind != Neighbour::Kind::nobody &&
+          std::ranges::none_of(*next.routes, [&](const HostRoute& one) {
             return one.gateway == route.gateway && one.prefix.includes(route.prefix);
           })) {
         if (route.prefix.length > 0)
@@ -378,9 +389,12 @@ void add_name_losses(Comparison& comparison) {
             const std::optional<Guest> guest = old->parent == &on ? comparison.guest_on(*old) : std::nullopt;
             const Row* now =
                 guest && !comparison.cut_off.contains(old) ? comparison.next_port(*old, *guest) : nullptr;
-            if (now != nullptr && now->label() == old->label() && addresses_for(*now->parent, name).empty())
+            if (now == nullptr || !addresses_for(*now->parent, name).empty()) continue;
+            if (now->label() == old->label())
               comparison.lose(comparison.port_subject(*old), "its DNS name " + name,
                               "its switch no longer has that record");
+            else if (std::ranges::count(comparison.found.renamed_names, name) == 0)
+              comparison.found.renamed_names.push_back(name);
           }
     }
 }

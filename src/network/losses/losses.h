@@ -62,6 +62,7 @@ struct GatewayMove {
 struct Losses {
   std::vector<Loss> all;
   std::vector<Impact> impacts;
+  std::vector<std::string> renamed_names;  ///< the DNS names of guests that follow a rename
   std::vector<Harm> harms;
   std::vector<GatewayMove> moves;
 };

@@ -61,7 +61,9 @@ void compare_translation(Comparison& to, const Translation& old) {
     return lose("its last target",
                 "the plan removes it from " + (old.is_nat() ? *old.row->parent : *old.row).subject());
   const auto applies = [&](const Row& holder) {
-    return std::ranges::any_of(same, [&](const Translation* one) { return index.holds(&holder, *one->row); });
+    return std::ranges::any_of(same, [&](const Translation* one) {
+      return one->row->parent == &holder || index.holds(&holder, *one->row);
+    });
   };
   for (const Row* holder : holders)
     if (const Row* now = to.later(*holder);

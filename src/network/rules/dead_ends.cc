@@ -19,6 +19,8 @@ class DeadEnds {
   explicit DeadEnds(Report& report) : report_(report), model_(report.model), ways_(model_) {}
 
   void check() {
+    for (const RowFinding& finding : report_.findings)
+      if (finding.slug == "ambiguous-vip") ambiguous_.emplace(finding.row, finding.key);
     for (const Translation& translation : model_.translations().all()) check_translation(translation);
     for (const RowKind* kind : {&catalog::static_route(), &catalog::router_policy()})
       for (const Row& rule : model_.all(*kind)) check_next_hops(rule);
@@ -27,16 +29,20 @@ class DeadEnds {
 
  private:
   /// A configuration does not show unmanaged ports, so a plan may withdraw the warning.
-  RowFinding& warn(const char* slug, const Row& row, const std::string& key, const std::string& detail,
-                   const std::string& message) {
+  RowFinding& warning(const char* slug, const Row& row, const std::string& key, const std::string& detail,
+                      const std::string& message) {
     return report_.missing(slug, row, key, message, "").about(detail);
   }
 
   /// Why no way from any of the holders leads to the address, or "".
   std::string why_unreachable(const std::set<const Row*>& holders, const Ip& ip) {
     std::string why;
+    // The switches of a router hold its load balancers too, but the router must reach the backends.
+    const bool has_router = std::ranges::count(holders, &catalog::logical_router(), &Row::kind) > 0;
     for (const Row* holder : holders)
-      for (const Way& way : ways_.from(*holder, ip))
+      for (const Way& way : has_router && holder->kind != &catalog::logical_router()
+                                ? std::vector<Way>()
+                                : ways_.from(*holder, ip))
         if (way.is_dead())
           why = why.empty() ? way.why : why;
         else
@@ -60,19 +66,20 @@ class DeadEnds {
     const std::set<const Row*> holders = model_.translations().holders_of(row);
     if (holders.empty() || row.is_meant()) return;
     const std::string key = translation.is_nat() ? "logical-ip" : "vips." + translation.name;
+    if (ambiguous_.contains({&row, key})) return;
     const std::string outer = translation.outer.text();
     if (std::ranges::none_of(holders,
                              [&](const Row* one) { return may_be_sent_to(*one, translation.outer.ip); }))
-      warn("dead-end", row, key, outer,
-           fmt::format("no guest can send to {}, because nothing on {} answers ARP for it or routes it",
-                       outer, (*holders.begin())->subject()))
+      warning("dead-end", row, key, outer,
+              fmt::format("no guest can send to {}, because nothing on {} answers ARP for it or routes it",
+                          outer, (*holders.begin())->subject()))
           .advise(
               "attach the load balancer to a router of that switch, or give a port of the switch that "
               "address");
     for (const ServiceAddress& inner : translation.inner)
       if (const std::string why = why_unreachable(holders, inner.ip); !why.empty())
-        warn("dead-end", row, key, inner.text(),
-             fmt::format("{} leads to {}, where nothing answers: {}", outer, inner.text(), why))
+        warning("dead-end", row, key, inner.text(),
+                fmt::format("{} leads to {}, where nothing answers: {}", outer, inner.text(), why))
             .advise(model_.translations().from(inner.ip).empty()
                         ? "use the address of a port that the router reaches"
                         : "a router translates a packet only once, so name the backends themselves");
@@ -80,9 +87,7 @@ class DeadEnds {
 
   void check_next_hops(const Row& rule) {
     const RowSpec* const spec = rule.spec();
-    if (rule.is_meant() || (spec != nullptr && spec->generated) || !rule.parent->flag("enabled") ||
-        (model_.is_complete() && rule.parent->manager() == Manager::other))
-      return;
+    if (rule.is_meant() || (spec != nullptr && spec->generated) || !rule.parent->flag("enabled")) return;
     const bool is_route = rule.kind == &catalog::static_route();
     const char* const key = is_route ? "nexthop" : "nexthops";
     for (const auto& [port, hop] : ways_.next_hops(rule)) {
@@ -90,10 +95,10 @@ class DeadEnds {
       if (!port->flag("enabled") || (link != nullptr && !link->is_enabled())) continue;
       const Neighbour::Kind next = ways_.beyond(*port, hop).kind;
       if (next == Neighbour::Kind::nobody)
-        warn("unanswered-next-hop", rule, key, hop.text(),
-             fmt::format("{} has the next hop {}, which is the address of no port", rule.subject(),
-                         hop.text()))
-            .advise("correct or remove it, or create that port" +
+        warning("unanswered-next-hop", rule, key, hop.text(),
+                fmt::format("{} has the next hop {}, which no other enabled port has", rule.subject(),
+                            hop.text()))
+            .advise("change or remove it, or create that port" +
                     (model_.is_complete() ? or_meant(rule.record()) : ""));
       else if (is_route && next == Neighbour::Kind::router)
         check_destination(rule);
@@ -114,9 +119,9 @@ class DeadEnds {
           std::ranges::any_of(ways_.table(*next.port->parent).entries(),
                               [&](const auto& one) { return has_part(one) && one.port != next.port; }))
         return;
-    warn("dead-end", route, "nexthop", prefix->text(),
-         fmt::format("nothing answers behind {} to {}: {}", route.subject(), prefix->text(), way.why))
-        .advise("correct the route, or give the next router a route to that network");
+    warning("dead-end", route, "nexthop", prefix->text(),
+            fmt::format("nothing answers behind {} to {}: {}", route.subject(), prefix->text(), way.why))
+        .advise("change the route, or give the next router a route to that network");
   }
 
   /// A private network that leaves through another router gets no replies if that router translates only its
@@ -127,13 +132,32 @@ class DeadEnds {
     for (const Prefix& network : networks_behind(model_, router))
       for (const Way& way :
            network.address.is_private() ? ways_.from(router, {network.address.v6, 1}) : std::vector<Way>())
-        if (way.end.kind == Neighbour::Kind::outside && way.routes.size() > 1 &&
-            leaves_untranslated(*way.routes.back()->port->parent, network))
-          warn("dead-end", *way.routes.front()->row, "nexthop", network.text(),
-               fmt::format("{} leaves by {} without SNAT, so no reply from the outside returns",
-                           network.text(), way.routes.back()->port->parent->subject()))
-              .advise(
-                  fmt::format("add a NAT rule of type `snat` for {} to that router, or list the network in "
+        if (way.end.kind == Neighbour::Kind::outside && way.routes.size() > 1)
+          check_way_back(router, network, way);
+  }
+
+  void check_way_back(const Row& router, const Prefix& network, const Way& way) {
+    const Row& edge = *way.routes.back()->port->parent;
+    const auto translates = [&](const auto& named) {
+      const std::optional<NatRule> nat = read_nat(*named.second);
+      return nat && nat->is_outbound && nat->internal.includes(network);
+    };
+    const auto leads_back = [&](const RoutingTable::Entry& one) {
+      return one.port != way.routes.back()->port &&
+             (one.prefix.includes(network) || network.includes(one.prefix));
+    };
+    if (std::ranges::any_of(model_.nat_of(router), translates)) return;
+    const Row& route = *way.routes.front()->row;
+    if (!may_have_unmanaged_parts(model_, edge) &&
+        std::ranges::none_of(ways_.table(edge).entries(), leads_back))
+      warning("dead-end", route, "nexthop", network.text(),
+              fmt::format("{} has no route back to {}", edge.subject(), network.text()))
+          .advise("add that route");
+    else if (leaves_untranslated(edge, network))
+      warning("dead-end", route, "nexthop", network.text(),
+              fmt::format("{} leaves by {} without SNAT, so no reply from the outside returns",
+                          network.text(), edge.subject()))
+          .advise(fmt::format("add a NAT rule of type `snat` for {} to that router, or list the network in "
                               "`inbound` of its uplink if the outside routes it",
                               network.text()));
   }
@@ -154,6 +178,7 @@ class DeadEnds {
   Report& report_;
   const Model& model_;
   Ways ways_;
+  std::set<std::pair<const Row*, std::string>> ambiguous_;  ///< VIPs that are reported already
 };
 
 }  // namespace

@@ -131,7 +131,8 @@ void check_netmask(const Row& set, Report& report) {
 void check_default_route(const Row& set, Report& report) {
   if (set.option("classless_static_route").empty()) return;
   const Offer offer = dhcp_offer(set);
-  const auto is_default = [](const HostRoute& route) { return route.prefix.length == 0; };
+  // Some write the default route as its two halves.
+  const auto is_default = [](const HostRoute& route) { return route.prefix.length <= 1; };
   if (!offer.router || std::ranges::any_of(offer.routes, is_default)) return;
   report
       .warning(

@@ -101,7 +101,7 @@ class VirtualAddresses {
       if (const AddressUse& use = at->second; use.on != link.on && use.owner != &link.router() &&
                                               use.row != vip.row && link.router().option("chassis").empty()) {
         report_
-            .warning("duplicate-ip", *vip.row, "vips." + vip.name,
+            .warning("vip-hides-address", *vip.row, "vips." + vip.name,
                      fmt::format("{} and {} have the same IP {} on physical network `{}`", use.row->subject(),
                                  vip.row->subject(), ip.text(),
                                  physnet_of(*model_.localnets_of(*link.on).front())))

@@ -107,8 +107,9 @@ class RowReview {
       for (const AttributeChange& attribute : change.attributes) {
         const bool closes = attribute.path == "options:default_acl_drop" &&
                             attribute.to == AttributeValue(std::string("true"));
-        if (!closes && (attribute.path.contains("acl") || attribute.path.contains("_ct_")))
-          add_attribute(nullptr, "global", attribute);
+        if (attribute.path.contains("acl") || attribute.path.contains("_ct_"))
+          add_attribute(nullptr, "global", attribute).effect =
+              closes ? AccessChange::Effect::closes : AccessChange::Effect::opens;
       }
   }
 

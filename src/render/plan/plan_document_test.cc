@@ -49,7 +49,7 @@ struct FullPlan {
                    access(AccessChange::Effect::closes, "group b", "CLOSED")};
     plan.warnings = {"WARNING"};
     plan.troubles = {{.resource = {"northd", "n1"}, .host = "n1", .evidence = "SEEN", .fix = "FIX"}};
-    plan.impacts = {{.effect = "IMPACT", .names = {"vm1"}}};
+    plan.losses = {{.subject = "a/vm1", .loses = "LOST", .cause = "CAUSE", .fix = "KEEP"}};
     plan.release_notes = {
         {.release = "OVN 26.03", .kind = "changed", .text = "NOTE", .source = "", .touches = {"s"}}};
     plan.beside = {{.kind = "ACL", .text = "UNMANAGED", .on_ours = true}};
@@ -80,9 +80,26 @@ TEST(PlanDocument, has_every_section_in_every_format) {
     EXPECT_NE(draw_html(section), "") << "the sample lacks " << section.title;
   const std::vector<std::string> texts = in_every_format(full.plan, full.options());
   for (const std::string& text : texts)
-    for (const char* part : {"OPENED", "BROKEN", "DROPPED", "WARNING", "SEEN", "FIX", "IMPACT", "CLOSED",
-                             "ALLOWED", "UNCOMPARED", "database/n3/nb", "NOTE", "UNMANAGED", "ovn-encap-ip",
-                             "reattach vm1", "LATER", "totals are a minimum", "41 unchanged"})
+    for (const char* part : {"OPENED",
+                             "BROKEN",
+                             "DROPPED",
+                             "WARNING",
+                             "SEEN",
+                             "FIX",
+                             "LOST",
+                             "CAUSE",
+                             "KEEP",
+                             "CLOSED",
+                             "ALLOWED",
+                             "UNCOMPARED",
+                             "database/n3/nb",
+                             "NOTE",
+                             "UNMANAGED",
+                             "ovn-encap-ip",
+                             "reattach vm1",
+                             "LATER",
+                             "totals are a minimum",
+                             "41 unchanged"})
       EXPECT_THAT(text, HasSubstr(part));
   expect_golden("plan/every-section/200.txt", texts[0]);
   expect_golden("plan/every-section/comment.md", texts[1]);

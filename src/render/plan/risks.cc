@@ -80,11 +80,12 @@ Section losses_section(const std::vector<Loss>& losses, std::size_t most_names) 
   }
   List list;
   for (const auto& [loss, subjects] : groups) {
-    ListItem& item = list.items.emplace_back(ListItem{
-        .label = "! ",
-        .text = one_line(few_names(subjects, most_names) + (subjects.size() == 1 ? " loses " : " lose ") +
-                         loss->loses + ": " + loss->cause),
-        .tone = Tone::bad});
+    ListItem& item =
+        list.items.emplace_back(ListItem{.label = "! ",
+                                         .text = one_line(few_names(subjects, most_names) +
+                                                          (subjects.size() == 1 ? " loses " : " each lose ") +
+                                                          loss->loses + ": " + loss->cause),
+                                         .tone = Tone::bad});
     if (loss->status == Loss::Status::accepted) item.text += " (accepted)";
     if (loss->status == Loss::Status::deferred) item.text += " (avoided: the change is deferred)";
     if (!loss->fix.empty()) item.below.push_back({.text = one_line(loss->fix), .indent = 6});

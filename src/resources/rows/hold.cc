@@ -1,5 +1,7 @@
 #include <set>
 
+#include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_workload.h"
 #include "resources/rows/hold.h"
 
 #include "catalog/catalog.h"
@@ -38,14 +40,18 @@ std::vector<Uuid> protected_ports(const Context& context) {
   const RowsSeen* rows = rows_seen(context.facts, kind);
   const RowsSeen* switches = rows_seen(context.facts, kind.parent());
   std::vector<Uuid> ports;
-  if (rows == nullptr || switches == nullptr) return ports;
-  std::set<Uuid> in_protected_switch;
+  if (rows == nullptr || switches == nullptr || rows_in(context, kind).unwanted.empty()) return ports;
+  std::set<Uuid> of_protected;
   for (const auto& [key, uuid] : rows_in(context, kind.parent()).unwanted)
     if (const ovsdb::Row& on = switches->rows().at(uuid); rows::is_protected(on))
-      for (const Uuid& port : column(on, kind.held_in).as_uuids()) in_protected_switch.insert(port);
+      for (const Uuid& port : column(on, kind.held_in).as_uuids()) of_protected.insert(port);
+  for (const LeftWorkload& left : left_workloads(context))
+    if (const auto port = rows->names().find(left.iface_id);
+        port != rows->names().end() && !context.desired.workloads.contains(left.name) &&
+        rows::is_protected(context.facts.seen<RowsSeen>(left.node, ports_look())->rows().at(left.port)))
+      of_protected.insert(port->second);
   for (const auto& [key, uuid] : rows_in(context, kind).unwanted)
-    if (rows::is_protected(rows->rows().at(uuid)) || in_protected_switch.contains(uuid))
-      ports.push_back(uuid);
+    if (rows::is_protected(rows->rows().at(uuid)) || of_protected.contains(uuid)) ports.push_back(uuid);
   return ports;
 }
 

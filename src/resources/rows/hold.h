@@ -21,7 +21,8 @@ std::string why_it_keeps_its_name(const Context& context, const RowSpec& spec, c
 /// That it is there at all.
 std::string why_it_stays(const Context& context, const RowKind& kind, const std::string& name);
 
-/// The switch ports that have left the configuration, and stay because they or their switches are protected.
+/// The switch ports that have left the configuration, and stay because they, their switches or their
+/// workloads are protected.
 std::vector<Uuid> protected_ports(const Context& context);
 /// The switch ports whose deletion is deferred, with the reason. They stay in their port groups, because they
 /// would otherwise be connected and unfiltered.

@@ -24,6 +24,7 @@
 #include "resources/rows/renames.h"
 #include "resources/rows/row_comparer.h"
 #include "resources/rows/rows.h"
+#include "resources/rows/shared_vips.h"
 #include "resources/rows/unchanged_rows.h"
 #include "resources/steps.h"
 #include "rows/columns.h"
@@ -61,6 +62,7 @@ struct Rare {
   UnmanagedAcls unmanaged_acls;
   ovsdb::Row required_children;         ///< of a new row: the columns that must not be empty
   ovsdb::Transaction children_inserts;  ///< the rows in those columns
+  ovsdb::Transaction recomputation;     ///< see recomputation_for()
   std::vector<Need> named;
   bool made_with_parent = false;
 };
@@ -166,6 +168,8 @@ class WantedRow : public Resource {
     copied_ = own != wanted.end() && own->second.size() > 1;
     const ovsdb::Row& row = rows_seen(context.facts, kind_)->rows().at(*row_);
     find_ignored_keys(row);
+    if (ovsdb::Transaction more = recomputation_for(context, spec, *row_); !more.empty())
+      own_rare().recomputation = std::move(more);
     if (is_exclusive(spec)) own_rare().unmanaged_acls = unmanaged_acls(context, spec, row);
     const auto mark = column(row, "external_ids").at(kOwnerKey);
     marked_ = mark == own_mark();
@@ -481,7 +485,7 @@ class WantedRow : public Resource {
           filled && change.touches(name) && spec_.empties(name))
         changed.emplace(filled, ovsdb::Value::set({}));
     const ovsdb::Where where = ovsdb::by_uuid(*row_);
-    ovsdb::Transaction transaction;
+    ovsdb::Transaction transaction = rare().recomputation;
     if (change.touches(kOwnerKey))
       transaction.push_back(ovsdb::Mutate{kind_.table, where, set_mark(change, own_mark())});
     if (!changed.empty()) transaction.push_back(ovsdb::Update{kind_.table, where, std::move(changed)});

@@ -1,4 +1,5 @@
 """The requirements for one apply. They read only the record of it, so they do not depend on where the guests run."""
+import re
 from dataclasses import dataclass
 from functools import cached_property
 
@@ -62,6 +63,8 @@ def unannounced_change(apply):
             return True
         if any(involves_access(change, entry) for entry in apply.plan.get("access", [])):
             return True
+        if not change.opened and is_renamed_name(change, apply.plan):
+            return True
         is_repair = change.opened and apply.healthy.get(change.probe)
         verbs = {each["verb"] for each in apply.plan.get("changes", []) if involves_resource(change, each["resource"])}
         if is_repair:
@@ -69,6 +72,11 @@ def unannounced_change(apply):
         return change.opened and ("create" in verbs or is_new_entry(change, apply.plan))
 
     return [str(change) for change in apply.changes if not is_explained(change)]
+
+
+def is_renamed_name(change, plan):
+    """A DNS name that follows the rename of its port is not a loss, but a warning must list it."""
+    return any(change.probe.detail in re.split("[ ,;]+", warning) for warning in plan.get("warnings", []) if "DNS names" in warning)
 
 
 def is_new_entry(change, plan):
