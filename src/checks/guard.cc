@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text.h"
 #include "checks/compare/correspondence.h"
 #include "checks/probes/check_plan.h"
 #include "checks/probes/endpoints.h"
@@ -185,10 +186,11 @@ class CheckGuard {
       if (!check.is_expected({probes[at], outcomes[at]}) ||
           (outcomes[at].untranslated && check.traffic.expects_allow()))
         continue;
-      const std::string port = (probes[at].to.port.empty() ? probes[at].from : probes[at].to).port;
-      add_line(position,
-               "it is as expected on the live rows, but not afterwards: " + result_line(*failures[at]) +
-                   (port.empty() ? "" : " (to accept that, add" + options_to_accept({port}) + ')'));
+      std::vector<std::string> options;
+      for (const End* end : {&probes[at].from, &probes[at].to})
+        if (!end->port.empty()) options.push_back(options_to_accept({end->port}));
+      add_line(position, "this connection changes: " + result_line(*failures[at]) +
+                             (options.empty() ? "" : " (to accept that, add" + join(options, " or") + ')'));
     }
     return {};
   }

@@ -56,9 +56,12 @@ bool save_plan(const std::string& path, const planfile::SavedPlan& saved, World&
     screen.error(written.error().text(), "the plan was not saved");
     return false;
   }
+  std::vector<std::string> subjects;
+  for (const Loss& loss : saved.plan.losses)
+    if (loss.status == Loss::Status::accepted) subjects.push_back(loss.subject);
   screen.talk(fmt::format(
-      "saved to {0}: review it with `kiln show {0}`, apply exactly this plan with `kiln apply {1}{0}`\n",
-      path, saved.sandbox ? "--sandbox " : ""));
+      "saved to {0}: review it with `kiln show {0}`, apply exactly this plan with `kiln apply {1}{0}{2}`\n",
+      path, saved.sandbox ? "--sandbox " : "", options_to_accept(subjects)));
   return true;
 }
 

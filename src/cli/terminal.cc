@@ -209,15 +209,20 @@ namespace {
 /// A line with the command that the refusal would not stop, or "".
 std::string command_that_allows(const engine::Refusal& refusal, const Arguments& arguments) {
   if (refusal.deletions == 0 && refusal.losses.empty()) return "";
-  const std::size_t deletions = std::max(refusal.deletions, arguments.allow_delete);
+  std::string options = arguments.auto_approve && !refusal.losses.empty() ? " --auto-approve" : "";
+  if (const std::size_t deletions = std::max(refusal.deletions, arguments.allow_delete); deletions > 0)
+    options += fmt::format(" --allow-delete={}", deletions);
   std::vector<std::string> subjects = arguments.allowed_losses;
   subjects.insert(subjects.end(), refusal.losses.begin(), refusal.losses.end());
-  return fmt::format(
-      "\nto {}: kiln {}{}{}{}{} {}", refusal.losses.empty() ? "allow these deletions" : "accept them",
-      arguments.command == "reboot" ? "reboot" : "apply",
-      arguments.auto_approve && !refusal.losses.empty() ? " --auto-approve" : "",
-      deletions == 0 ? "" : fmt::format(" --allow-delete={}", deletions), options_to_accept(subjects),
-      target_options(arguments), arguments.file.contains(' ') ? quote(arguments.file) : arguments.file);
+  options += options_to_accept(subjects);
+  if (arguments.require_clean) options += " --require-clean";
+  if (!arguments.allowed_signers.empty()) options += " --allowed-signers " + quote(arguments.allowed_signers);
+  if (arguments.allow_older) options += " --allow-older";
+  if (!arguments.on_failed_check.empty()) options += " --on-failed-check " + arguments.on_failed_check;
+  return fmt::format("\nto {}: kiln {}{}{} {}",
+                     refusal.losses.empty() ? "allow these deletions" : "accept that",
+                     arguments.command == "reboot" ? "reboot" : "apply", options, target_options(arguments),
+                     arguments.file.contains(' ') ? quote(arguments.file) : arguments.file);
 }
 
 }  // namespace

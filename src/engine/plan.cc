@@ -2,6 +2,8 @@
 #include <future>
 #include <iterator>
 #include <optional>
+#include <set>
+#include <string>
 #include <tuple>
 #include <utility>
 
@@ -53,15 +55,25 @@ Result<> defer_harm(Planned& planned, const resources::Context& context,
   Plan asked;
   health::check_planned_rows(context, *rows, asked, planned.diags);
   planned.undeferred = std::move(planned.plan);
+  const auto keys_of = [](const std::vector<Loss>& losses) {
+    std::set<std::pair<std::string, std::string>> keys;
+    for (const Loss& loss : losses) keys.emplace(loss.subject, loss.loses);
+    return keys;
+  };
+  const auto asked_for = keys_of(avoided);
   for (HeldChanges held; !found.harmful.empty();) {
     held.merge(found.harmful);
     rows.reset();
     KILN_TRY_ASSIGN(planned.plan,
                     planner::make_plan_without_id(planned.desired, planned.facts, random, held));
     found = planner::losses_of(planned.plan, context, rows.emplace(context, planned.plan));
+    // Half of an edit can take away what the whole would keep.
+    if (found.harmful.empty() && !std::ranges::includes(asked_for, keys_of(found.losses)))
+      found.harmful = planner::all_row_changes(planned.plan, held.begin()->second.why);
   }
+  const auto remaining = keys_of(found.losses);
   for (Loss& loss : avoided) {
-    if (std::ranges::count(found.losses, loss.text(), &Loss::text) > 0) continue;
+    if (remaining.contains({loss.subject, loss.loses})) continue;
     if (loss.status != Loss::Status::refused) loss.status = Loss::Status::deferred;
     found.losses.push_back(std::move(loss));
   }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <set>
 
 #include "catalog/catalog.h"
 #include "network/ports.h"
@@ -22,6 +23,22 @@ bool may_reroute(const Model& model, const Row& router) {
 }
 
 }  // namespace
+
+std::vector<const Row*> connected_to(const Model& model, const Row& start) {
+  std::vector<const Row*> members{&start};
+  std::set<const Row*> seen{&start};
+  for (std::size_t next = 0; next < members.size();) {
+    const Row& member = *members[next++];
+    const auto add = [&](const Row* other) {
+      if (seen.insert(other).second) members.push_back(other);
+    };
+    for (const Link& link : model.links_of(member)) add(link.on == &member ? &link.router() : link.on);
+    if (member.kind == &catalog::logical_router())
+      for (const Row& port : model.children(member, catalog::logical_router_port()))
+        if (const Row* peer = model.named(*port.kind, peer_of(port))) add(peer->parent);
+  }
+  return members;
+}
 
 const RoutingTable& Ways::table(const Row& router) {
   return tables_.try_emplace(&router, model_, router).first->second;

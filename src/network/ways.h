@@ -40,6 +40,9 @@ struct Way {
   bool is_discarded() const { return !routes.empty() && routes.back()->port == nullptr; }
 };
 
+/// A switch or router, and all those that are connected to it.
+std::vector<const Row*> connected_to(const Model& model, const Row& start);
+
 /// The model must outlive it.
 class Ways {
  public:

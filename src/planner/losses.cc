@@ -19,6 +19,7 @@
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/ovs/unwanted_workload.h"
 #include "resources/provider/object_name.h"
+#include "resources/rows/hold.h"
 
 namespace kiln::planner {
 namespace {
@@ -177,6 +178,14 @@ std::vector<ResourceId> changes_of_rows(const Plan& plan, const std::vector<cons
 
 }  // namespace
 
+HeldChanges all_row_changes(const Plan& plan, const std::string& why) {
+  HeldChanges held;
+  for (const Change& change : plan.changes)
+    if (change.verb != Verb::defer && catalog::find_row_kind(change.id.kind) != nullptr)
+      held.emplace(change.id, Hindrance(Reason::harmful, why));
+  return held;
+}
+
 PlanLosses losses_of(const Plan& plan, const resources::Context& context, const health::PlannedRows& rows) {
   if (plan.steps.empty()) return {};
   network::Usage usage;
@@ -204,6 +213,17 @@ PlanLosses losses_of(const Plan& plan, const resources::Context& context, const 
         is_optional ? "; to do it anyway, add" + options_to_accept({harm.subject}) : "";
     for (const ResourceId& id : changes_of_rows(plan, harm.rows, harm.node))
       result.harmful.emplace(id, Hindrance(Reason::harmful, harm.why + advice));
+  }
+  // Other rows name a router port, so its rename cannot wait alone.
+  for (const auto& [id, hindrance] : HeldChanges(result.harmful))
+    if (id.kind == catalog::logical_router_port().name && change_made_to(plan, id)->touches("name"))
+      result.harmful.merge(all_row_changes(plan, hindrance.why));
+  for (const Uuid& port : result.losses.empty() ? std::vector<Uuid>() : resources::protected_ports(context)) {
+    const std::string subject =
+        resources::live_model(context).find(catalog::logical_switch_port(), port)->label();
+    if (const auto loss = std::ranges::find(result.losses, subject, &Loss::subject);
+        loss != result.losses.end())
+      result.harmful.merge(all_row_changes(plan, "the protected port " + loss->text()));
   }
   for (const network::GatewayMove& move : found.moves)
     for (const ResourceId& id : changes_of_rows(plan, move.rows)) result.moves.emplace(id, move.to);

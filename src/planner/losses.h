@@ -26,6 +26,8 @@ struct PlanLosses {
 
 /// Without the southbound database, a node's interfaces and the column `up` stand in for the bindings.
 PlanLosses losses_of(const Plan& plan, const resources::Context& context, const health::PlannedRows& rows);
+/// Holds each change of a row, for a harm that kiln cannot pin on single changes.
+HeldChanges all_row_changes(const Plan& plan, const std::string& why);
 /// The losses of rebooting these nodes one at a time.
 std::vector<Loss> losses_of_reboots(const std::vector<HostName>& nodes, const resources::Context& context);
 

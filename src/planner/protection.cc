@@ -14,6 +14,7 @@
 #include "network/gateways.h"
 #include "network/ports.h"
 #include "network/translations.h"
+#include "network/ways.h"
 #include "planner/access/address_owners.h"
 #include "resources/nb/rows.h"
 #include "resources/rows/hold.h"
@@ -100,18 +101,51 @@ class Protection {
     for (const Ip& ip : network::ips_of(port)) words_.emplace(ip.text(), why);
   }
 
+  /// Adds a row, and all that it holds or refers to.
+  void add_to_region(const network::Row& row) {
+    if (!region_.insert(&row).second) return;
+    for (const RowKind* kind : catalog::kinds_in(*row.kind))
+      for (const network::Row& child : model_.children(row, *kind)) add_to_region(child);
+    for (const RowKey& key : row.kind->keys)
+      if (key.refers_to)
+        for (const network::Row* target : model_.references(row, key.field.name)) add_to_region(*target);
+  }
+
+  /// Separate networks may use the same addresses.
+  bool is_in_region(const network::Row& row) const {
+    const network::Row& holder = row.kind == &catalog::acl() ? *row.parent : row;
+    if (holder.kind != &catalog::port_group())
+      return region_.contains(&row) || row.kind == &catalog::address_set();
+    return std::ranges::any_of(model_.switches_of(holder),
+                               [&](const network::Row* on) { return region_.contains(on); });
+  }
+
   /// A protected row stays with all that is in it, and with the gateways of its switch.
   void keep_whole(const network::Row& row, const std::string& why) {
     keep(row, why);
+    const bool is_holder = row.kind == &catalog::logical_switch() || row.kind == &catalog::logical_router();
+    for (const network::Row* start : is_holder ? std::set{&row}
+                                     : row.kind == &catalog::load_balancer()
+                                         ? model_.translations().holders_of(row)
+                                         : std::set{row.parent})
+      if (start != nullptr && !region_.contains(start) &&
+          (start->kind == &catalog::logical_switch() || start->kind == &catalog::logical_router()))
+        for (const network::Row* member : connected_to(model_, *start)) add_to_region(*member);
     const bool is_switch_port = row.kind == &catalog::logical_switch_port();
     if (is_switch_port || row.kind == &catalog::logical_router_port()) keep_addresses_of(row, why);
     if (is_switch_port)
       for (const network::Link& link : model_.links_of(*row.parent)) {
         keep_addresses_of(*link.router_port, why);
         gateways_.emplace(&link, why);
+        if (!leaving_.contains(link.on))
+          for (const Prefix& own : network::networks_of(*link.router_port))
+            shared_subnets_.insert(own.network().text());
       }
     if (is_switch_port)
       for (const network::Row* localnet : model_.localnets_of(*row.parent)) keep(*localnet, why);
+    if (row.kind == &catalog::logical_router())
+      for (const network::Link& link : model_.links_of(row))
+        for (const network::Row* names : model_.references(*link.on, "dns-records")) keep(*names, why);
     for (const RowKind* kind : catalog::kinds_in(*row.kind))
       for (const network::Row& child : model_.children(row, *kind)) keep_whole(child, why);
   }
@@ -134,6 +168,10 @@ class Protection {
       for (const network::Translation& vip : vips_of(row)) words_.emplace(vip.outer.ip.text(), why);
     if (const auto nat = row.kind == &catalog::nat() ? read_nat(row) : std::nullopt; nat && nat->is_inbound)
       words_.emplace(nat->external.text(), why);
+    if (row.kind == &catalog::logical_router_port())
+      for (const network::Row& route : model_.children(*row.parent, catalog::static_route()))
+        for (const auto& [port, hop] : ways_.next_hops(route))
+          if (port == &row) keep(route, why);
     if (row.parent != nullptr) keep(*row.parent, why);
     for (const RowKey& key : row.kind->keys)
       if (key.refers_to && row.kind != &catalog::port_group())
@@ -143,11 +181,16 @@ class Protection {
         if (is_part_of_holder(child)) keep(child, why);
   }
 
-  const std::string* why_named(const Words& words, const Words& remaining = {}) const {
-    for (const std::string& word : words)
-      if (const auto found = words_.find(word);
-          found != words_.end() && !word.empty() && !remaining.contains(word))
+  /// `row` has the words, and may be null. A rule for a subnet that remains is not about one of its ports.
+  const std::string* why_named(const network::Row* row, const Words& words,
+                               const Words& remaining = {}) const {
+    for (const std::string& word : words) {
+      const auto found = words_.find(word);
+      if (found == words_.end() || word.empty() || remaining.contains(word)) continue;
+      if (row == nullptr || !Prefix::parse(word) ||
+          (is_in_region(*row) && (row->kind != &catalog::acl() || !shared_subnets_.contains(word))))
         return &found->second;
+    }
     return nullptr;
   }
 
@@ -159,7 +202,8 @@ class Protection {
       for (const network::Row* member : model_.references(row, has_ports ? "ports" : "load-balancers"))
         if (const auto kept = kept_.find(member); kept != kept_.end()) return &kept->second;
     // The ports of other guests stand by themselves.
-    return row.kind == &catalog::logical_switch_port() && is_host_port(row) ? nullptr : why_named(words);
+    return row.kind == &catalog::logical_switch_port() && is_host_port(row) ? nullptr
+                                                                            : why_named(&row, words);
   }
 
   /// A second port in the network of a gateway would take its packets.
@@ -186,14 +230,23 @@ class Protection {
       const auto kept = kept_.find(model_.find(*kind, change.id.name));
       return kept == kept_.end() ? nullptr : &kept->second;
     }
+    // Without this option, the router would announce a private VIP on the physical network.
+    if (change.touches("options:exclude-lb-vips-from-garp"))
+      for (const auto& [row, why] : kept_)
+        if (row->kind == &catalog::load_balancer()) return &why;
     if (kind == &catalog::logical_switch_port() && !change.touches("options:router-port")) return nullptr;
     for (const AttributeChange& attribute : change.attributes)
-      if (const std::string* why = why_named(words_in(attribute.from), words_in(attribute.to))) return why;
+      if (const std::string* why =
+              why_named(model_.find(*kind, change.id.name), words_in(attribute.from), words_in(attribute.to)))
+        return why;
     return nullptr;
   }
 
   const Plan& plan_;
   const network::Model& model_;
+  network::Ways ways_{model_};
+  std::set<const network::Row*> region_;  ///< the rows of the networks that have a protected object
+  Words shared_subnets_;
   std::map<const network::Row*, Words> leaving_;  ///< the rows that the configuration no longer has
   // Each of these has the reason as its value.
   std::map<const network::Row*, std::string> kept_;

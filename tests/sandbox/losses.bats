@@ -47,6 +47,15 @@ load losses
   loses 'router/r: SNAT for 10.0.1.0/24' 'router/r: SNAT for 10.0.2.0/24'
   edit '' 'routers.r.routes.x = { ip-prefix = "10.0.2.8/29", nexthop = "10.0.1.77" }'
   loses 'router/r: its route to b/b1'
+  local host
+  for host in 1 2; do
+    edit '' "routers.r.routes.x = { ip-prefix = '10.0.1.1$host/32', nexthop = '203.0.113.1' }"
+    loses "router/r: its route to a/a$host"
+  done
+  edit '' 'routers.r.routes.x = { ip-prefix = "0.0.0.0/0", nexthop = "10.0.2.77" }'
+  loses 'router/r: its next hop 203.0.113.1'
+  edit '' 'routers.r.policies.x = { priority = 100, match = "ip4.src == 10.0.1.0/24", action = "reroute", nexthops = ["10.0.2.77"] }'
+  loses 'router/r: its next hop for the packets of policy `r/x`'
 }
 
 @test "a floating IP or VIP loses its last target, or sole use of its address" {
@@ -72,6 +81,8 @@ load losses
   edit 's/\["sandbox"\]/["sandbox", "n2"]/' 'switches.d = { subnet = "10.0.4.0/24", router = "r", ports.d1 = {} }' \
     'switches.a.ports.a1.security-groups = "db"' 'routers.r.floating-ips."203.0.113.12" = "a/a2"'
   loses
+  edit '' 'routers.q.peers = "r"' 'switches.d = { subnet = "10.0.4.0/24", router = "q", ports.d1 = {} }'
+  loses
   edit s/ports.a1/ports.new/ 'switches.a.ports.new.moved = "a/a1"' 'switches.a.ports.new.name = "a-a1"'
   loses
   run -0 kiln plan
@@ -86,6 +97,12 @@ load losses
   in_use
   ovn-nbctl lsp-set-addresses a-a1 '02:00:00:00:00:99 10.0.1.99' -- lsp-set-port-security a-a2 '02:00:00:00:00:98 10.0.1.98' \
     -- set DHCP_Options "$(ovn-nbctl get Logical_Switch_Port b-b1 dhcpv4_options)" options:router=10.0.2.99
+  loses
+}
+
+@test "the backend of a VIP is created again without a loss" {
+  in_use 'load-balancers.l = { router = "r", vips = { "10.0.9.80:80" = "10.0.3.11:80" } }'
+  edit '' 'switches.c = { subnet = "10.0.3.0/24", router = "r", ports.c1.ip = "10.0.3.11" }'
   loses
 }
 
@@ -123,6 +140,10 @@ load losses
   shows '--allow-loss router/r'
   [ "$(ovn-nbctl --bare --columns=chassis_name list HA_Chassis)" = sandbox ]
   ovn-nbctl get Logical_Switch_Port a-more name
+  rows > before
+  edit 's/"sandbox"/"n9"/; s/"r"/"q"/; s/routers.r/routers.q/' 'routers.q.moved = "r"'
+  run -7 apply
+  rows | diff before -
   run -7 apply --allow-loss router/r
   [ "$(ovn-nbctl --bare --columns=chassis_name list HA_Chassis)" = n9 ]
 }
@@ -220,6 +241,21 @@ keeps_all() {
   shows more.a.internal
 }
 
+@test "a protected port keeps its filter and address, and blocks no other tenant and no rule for its subnet" {
+  in_use 'switches.b.ports.b1.protect = true' 'switches.b.ports.b1.security-groups = "db"' 'security-groups.db.ingress = []' \
+    'switches.a.ports.a1.security-groups = "web"' 'security-groups.web.ingress = [{ from = "10.0.2.0/24", tcp = 22 }]' \
+    'routers.o = {}' 'switches.o = { subnet = "10.0.2.0/24", router = "o", ports.o1.ip = "10.0.2.11" }'
+  rows > before
+  local line
+  for line in 'security-groups.db.mode = "audit"' 'switches.b.ports.new.ip = "10.0.2.11"'; do
+    edit /ports.b1/d "$line"
+    run -7 apply
+    rows | diff before -
+  done
+  edit '/ports.b1/d; /\.o =/d; s/tcp = 22/tcp = 23/'
+  [ "$(kiln plan --json | jq -r '.changes[] | select(.verb == "defer").resource')" = logical-switch-port/b/b1 ]
+}
+
 @test "a protected switch keeps its gateway, DHCP, names and groups" {
   in_use "${protected[@]}" 'switches.b.protect = true'
   keeps_all '/^switches.b/d; /floating/d; s|{ from = "b/b1".*}||'
@@ -229,10 +265,14 @@ keeps_all() {
 }
 
 @test "a protected router or load balancer stays connected" {
-  in_use 'routers.r.protect = true' 'load-balancers.l = { router = "r", protect = true, vips = { "10.0.9.80:80" = "a/a1:80" } }' \
-    'load-balancers.m = { router = "r", vips = { "10.0.9.81:80" = "a/a2:80" } }'
+  in_use 'routers.r.protect = true' 'load-balancers.l = { router = "r", protect = true, vips = { "10.0.9.80:80" = "a/a1:80" } }'
   keeps_all /^load-balancers.l/d
-  keeps_all '/^load-balancers/d; /^routers/d; /\.router =/d'
+  ovn-nbctl --bare --columns=options list Logical_Switch_Port | grep exclude-lb-vips-from-garp
+  edit '/^load-balancers/d; /^routers/d; /\.router =/d'
+  loses
+  run -7 apply
+  rows | diff before - | grep '^[<>]' > changed
+  run -1 grep -v 'nw:dns/switch\.' changed
 }
 
 @test "a router still answers ARP for an address that one of two load balancers gives up" {

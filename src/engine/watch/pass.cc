@@ -196,6 +196,8 @@ class WatchPass {
       watched_.errors.push_back("not applied: " + (run.refusal->text.empty()
                                                        ? "the plan needs manual approval"
                                                        : join(split(run.refusal->text, '\n'), " ")));
+    if (run.refusal && !run.refusal->losses.empty())
+      watched_.errors.back() += "; to accept that, run: kiln apply" + options_to_accept(run.refusal->losses);
     if (run.refusal && run.ending == Ending::refused) {
       if ((run.refusal->breaks_checks || !run.refusal->losses.empty()) && is_new_commit_)
         memory_.refused = watched_.commit;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <span>
 #include <tuple>
 
 #include "base/plural.h"
@@ -55,6 +56,14 @@ void Comparison::add_referrers(const std::set<const RowKind*>& kinds) {
   if (!more.empty()) add_referrers(more);
 }
 
+bool Comparison::creates(const RowKind& kind) {
+  const auto [known, is_new] = creates_.try_emplace(&kind);
+  if (is_new)
+    known->second = std::ranges::any_of(
+        after.model.all(kind), [&](const Row& now) { return before.model.find(kind, now.uuid) == nullptr; });
+  return known->second;
+}
+
 std::vector<Region*> Comparison::changed_regions() {
   std::vector<Region*> regions;
   std::set<const Region*> seen;
@@ -69,23 +78,14 @@ std::vector<Region*> Comparison::changed_regions() {
 Region& Comparison::region_of(const Row& old) {
   if (const auto known = region_of_.find(&old); known != region_of_.end()) return *known->second;
   Region& region = regions_.emplace_back();
-  const auto add = [&](const Row* member) {
-    if (region_of_.emplace(member, &region).second) region.members.push_back(member);
-  };
-  add(&old);
-  // The list grows while it is read.
-  for (std::size_t at = 0; at < region.members.size(); ++at) {  // NOLINT(modernize-loop-convert)
-    const Row& member = *region.members[at];
-    const bool is_router = member.kind == &catalog::logical_router();
-    for (const Link& link : before.model.links_of(member)) add(is_router ? link.on : &link.router());
-    if (!is_router) {
-      region.is_in_use = region.is_in_use || has_guest(member);
-      continue;
-    }
-    for (const Row& port : before.model.children(member, catalog::logical_router_port()))
-      if (const Row* peer = before.model.named(*port.kind, peer_of(port))) add(peer->parent);
-    for (const Gateway& gateway : gateways_of(before.model, member))
-      region.is_in_use = region.is_in_use || usage.active_chassis(gateway) != "";
+  region.members = connected_to(before.model, old);
+  for (const Row* member : region.members) {
+    region_of_.emplace(member, &region);
+    if (member->kind == &catalog::logical_switch())
+      region.is_in_use = region.is_in_use || has_guest(*member);
+    else
+      for (const Gateway& gateway : gateways_of(before.model, *member))
+        region.is_in_use = region.is_in_use || usage.active_chassis(gateway) != "";
   }
   return region;
 }
@@ -124,40 +124,57 @@ bool Comparison::arrives(const Way& way) const {
          is_bound(before.model.named(*port->kind, port->name()));
 }
 
-const std::vector<std::pair<Ip, const Row*>>& Comparison::samples_of(Region& region) {
-  if (region.samples) return *region.samples;
-  std::vector<std::pair<Ip, const Row*>>& samples = region.samples.emplace();
-  for (const Row* on : region.members) {
-    if (on->kind != &catalog::logical_switch()) continue;
-    for (const Row& old : before.model.children(*on, catalog::logical_switch_port())) {
-      const std::optional<Guest> guest = cut_off.contains(&old) ? std::nullopt : guest_on(old);
-      const Row* now = guest ? next_port(old, *guest) : nullptr;
-      const std::size_t known = samples.size();
-      for (const Ip& ip : now == nullptr ? std::vector<Ip>() : ips_of(old))
-        if (std::ranges::count(ips_of(*now), ip) > 0) samples.emplace_back(ip, &old);
-      if (samples.size() > known) break;
+std::vector<std::pair<Ip, const Row*>> Comparison::guests_in(const Region& region, const Prefix& network) {
+  std::vector<std::pair<Ip, const Row*>> samples;
+  std::set<const Row*> unsampled(region.members.begin(), region.members.end());
+  const auto take = [&](const Ip& ip, const Row& old) {
+    const std::optional<Guest> guest =
+        unsampled.contains(old.parent) && !cut_off.contains(&old) ? guest_on(old) : std::nullopt;
+    if (const Row* now = guest ? next_port(old, *guest) : nullptr;
+        now != nullptr && std::ranges::count(ips_of(*now), ip) > 0) {
+      samples.emplace_back(ip, &old);
+      unsampled.erase(old.parent);
     }
+  };
+  if (network.length > 0) {
+    for (const auto& [ip, old] : before.model.ports_in(network)) take(ip, *old);
+    return samples;
   }
+  // Most ports are in other regions.
+  for (const Row* on : region.members)
+    for (const Row& old : on->kind == &catalog::logical_switch()
+                              ? before.model.children(*on, catalog::logical_switch_port())
+                              : std::span<const Row>())
+      if (const std::optional<Ip> ip =
+              unsampled.contains(on) ? first_ip(old, network.address.v6) : std::nullopt)
+        take(*ip, old);
   return samples;
 }
 
 std::optional<LostWay> Comparison::lost_way(const Row& old, const Row& now, const Prefix& network,
                                             Others others) {
   const auto compare = [&](const Ip& ip, const Row* guest) -> std::optional<LostWay> {
+    // Without BFD, a router also uses a dead one of several equal routes.
+    const auto is_cut = [](const Way& way) {
+      return way.is_dead() && (way.stuck_at != nullptr ||
+                               (way.routes.back()->next_hop && !way.routes.back()->row->is_set("bfd")));
+    };
     std::vector<Way> worked = old_ways.from(old, ip);
+    const bool was_cut = std::ranges::any_of(worked, is_cut);
     std::erase_if(worked, [&](const Way& way) { return way.routes.empty() || !arrives(way); });
     if (worked.empty()) return std::nullopt;
     const std::vector<Way> ways = new_ways.from(now, ip);
-    for (const Way& way : ways) {
+    const auto is_as_good = [&](const Way& way) {
       const auto is_same = [&](const Way& one) { return last_hop_of(one, ip) == last_hop_of(way, ip); };
       // A route that discards is a filter.
-      if (way.is_discarded() || (guest == nullptr && others == Others::need_any_way && !way.is_dead()) ||
-          (arrives(way) && std::ranges::any_of(worked, is_same)))
-        return std::nullopt;
-    }
+      return way.is_discarded() || (guest == nullptr && others == Others::need_any_way && !is_cut(way)) ||
+             (arrives(way) && std::ranges::any_of(worked, is_same));
+    };
+    const auto cut = was_cut ? ways.end() : std::ranges::find_if(ways, is_cut);
+    if (cut == ways.end() && std::ranges::any_of(ways, is_as_good)) return std::nullopt;
     const Ip hop = last_hop_of(worked.front(), ip);
     const std::string target = guest != nullptr ? port_subject(*guest) : cidr_text(network);
-    const Way& way = ways.front();
+    const Way& way = cut == ways.end() ? ways.front() : *cut;
     return LostWay{
         .what = hop == ip ? "its route to " + target : "its next hop " + hop.text(),
         .cause = way.why.empty()
@@ -166,9 +183,8 @@ std::optional<LostWay> Comparison::lost_way(const Row& old, const Row& now, cons
                      : fmt::format("packets for {} are dropped, because {}", target, way.why),
         .port = worked.front().routes.front()->port};
   };
-  for (const auto& [ip, port] : samples_of(region_of(old)))
-    if (network.contains(ip) && !cut_off.contains(port))
-      if (std::optional<LostWay> lost = compare(ip, port)) return lost;
+  for (const auto& [ip, port] : guests_in(region_of(old), network))
+    if (std::optional<LostWay> lost = compare(ip, port)) return lost;
   return others == Others::ignored ? std::nullopt : compare(network.network().address, nullptr);
 }
 

@@ -19,8 +19,6 @@ namespace kiln::network {
 struct Region {
   std::vector<const Row*> members;
   bool is_in_use = false;  ///< it has a guest or an active gateway
-  /// One address of each IP version from each switch, with its guest's port.
-  std::optional<std::vector<std::pair<Ip, const Row*>>> samples = {};
 };
 
 /// A destination that a router no longer reaches.
@@ -41,12 +39,14 @@ class Comparison {
   Ways new_ways{after.model};
   Losses found;
   std::set<const Row*> cut_off;  ///< the ports that have lost their binding, an address or their gateway
+  std::set<std::pair<const Row*, const Row*>> moved_whole;  ///< switches whose guests all move to one other
 
   /// The same row in the later version, or null.
   const Row* later(const Row& old) const { return after.model.find(*old.kind, old.uuid); }
   /// The rows that are updated, moved or deleted, and those that refer to one.
   const std::set<const Row*>& changed() const { return changed_; }
   bool have_chassis_changed() const { return have_chassis_changed_; }
+  bool creates(const RowKind& kind);
   /// The regions in use in which anything has changed.
   std::vector<Region*> changed_regions();
   Region& region_of(const Row& old);
@@ -62,8 +62,8 @@ class Comparison {
   /// other hosts in that network count as `others` says.
   enum class Others : unsigned char { ignored, need_any_way, need_same_next_hop };
   std::optional<LostWay> lost_way(const Row& old, const Row& now, const Prefix& network, Others others);
-  /// The guests of the region that keep their address.
-  const std::vector<std::pair<Ip, const Row*>>& samples_of(Region& region);
+  /// From each switch of the region, one guest that has an address in the network and keeps it.
+  std::vector<std::pair<Ip, const Row*>> guests_in(const Region& region, const Prefix& network);
   /// Why the rules find that a row of this version cannot work, or "".
   const std::string& problem_of(const Version& version, const Row& row);
 
@@ -84,6 +84,7 @@ class Comparison {
   std::deque<Region> regions_;
   std::map<const Row*, Region*> region_of_;
   std::map<const Row*, bool> has_guest_;
+  std::map<const RowKind*, bool> creates_;
   std::map<const Version*, std::map<const Row*, std::string>> problems_;
   std::map<std::pair<std::string, std::string>, std::vector<std::string>> impacts_;
 };

@@ -139,7 +139,11 @@ class GuestLosses {
   bool keeps_binding() {
     constexpr const char* kBinding = "its binding";
     if (const Row* same = to_.later(old_); now_ == nullptr && same == nullptr)
-      cut_off(kBinding, "the plan deletes the port", "", "the plan deletes");
+      cut_off(kBinding, "the plan deletes the port",
+              to_.creates(*old_.kind)
+                  ? "if it is only renamed, set name = \"" + old_.name() + "\" in the new port"
+                  : "",
+              "the plan deletes");
     else if (same != nullptr && same != now_)
       cut_off(kBinding,
               fmt::format("its interface has the name {}, and the plan renames the port to {}", old_.name(),
@@ -156,6 +160,16 @@ class GuestLosses {
     return !to_.cut_off.contains(&old_);
   }
 
+  bool is_outside_of_subnets(const Ip& ip) const {
+    const RowSpec* const on = now_->parent->spec();
+    return on != nullptr && !on->texts("subnet").empty() &&
+           std::ranges::none_of(addresses_in_option(join(on->texts("subnet"), " ")),
+                                [&](const Prefix& one) { return one.contains(ip); });
+  }
+  std::string subnet_advice() const {
+    return "to keep it, leave its network in `subnet` of switch " + now_->parent->label();
+  }
+
   void check_addresses() {
     std::vector<PortAddress> listed = addresses_of(*now_);
     // ovn-northd takes back what it has assigned.
@@ -163,7 +177,7 @@ class GuestLosses {
     const bool takes_any = listed.empty() && std::ranges::count(address_entries(*now_), "unknown") > 0;
     const RowSpec* const spec = now_->spec();
     const auto advice = [&](const char* key, const std::string& value) {
-      return spec == nullptr || spec->derives_mac || !spec->places.has("addresses")
+      return spec == nullptr || spec->derives_mac || spec->places.has("mac") || listed.empty()
                  ? to_keep(key, value, *now_)
                  : fmt::format("to keep it, leave {} in `addresses` of port {}", value, now_->label());
     };
@@ -178,7 +192,8 @@ class GuestLosses {
         return std::ranges::count(one.ips, ip, &Prefix::address) > 0;
       };
       if (!takes_any && std::ranges::none_of(listed, has_it))
-        cut_off("its address " + ip.text(), "the port no longer has it", advice("ip", quoted_ips(held)),
+        cut_off("its address " + ip.text(), "the port no longer has it",
+                is_outside_of_subnets(ip) ? subnet_advice() : advice("ip", quoted_ips(held)),
                 "the plan changes the IP address of");
     }
     std::vector<Prefix> used;
@@ -203,12 +218,15 @@ class GuestLosses {
                  fmt::format("physical network {} is not mapped to a bridge on {}", *remaining.begin(),
                              guest_.chassis.empty() ? "any chassis" : guest_.chassis));
     }
-    if (next.uuid == on.uuid || guest_.is_readdressed || !remaining.empty()) return;
+    if (next.uuid == on.uuid || guest_.is_readdressed || !remaining.empty() ||
+        to_.moved_whole.contains({&on, &next}))
+      return;
     for (const Row& other : to_.before.model.children(on, *old_.kind))
       if (const std::optional<Guest> neighbour = to_.guest_on(other))
         if (const Row* port = to_.next_port(other, *neighbour); port != nullptr && port->parent != &next)
           return cut_off("its neighbours",
                          "the port moves to " + next.subject() + ", without " + to_.port_subject(other));
+    to_.moved_whole.emplace(&on, &next);
   }
 
   std::string gateway_advice(const std::vector<Ip>& ips, const Row* same) const {
@@ -216,6 +234,7 @@ class GuestLosses {
     if (to_.later(*old_.parent) == nullptr && to_.before.model.find(*on.kind, on.uuid) == nullptr)
       return to_keep("moved", '"' + old_.parent->label() + '"', on);
     if (same == nullptr && routers_near(to_.after.model, on).empty()) return "";
+    if (is_outside_of_subnets(ips.front())) return subnet_advice();
     if (on.spec() != nullptr && on.spec()->places.has("subnet"))
       return to_keep("gateway", quoted_ips(ips), on);
     return same == nullptr ? ""

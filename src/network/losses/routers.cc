@@ -85,6 +85,7 @@ class RouterLosses {
       if (link.is_enabled() && !dead_ports_.contains(link.router_port)) check_link(link);
     if (to_.found.all.size() > known || now_ == nullptr) return;
     check_routes();
+    check_diversions();
     if (dead_ports_.empty()) check_source_nat();
   }
 
@@ -133,7 +134,10 @@ class RouterLosses {
       to_.lose(subject_,
                is_last || gateway.port == nullptr ? "its last working gateway"
                                                   : "its gateway " + gateway.port->name(),
-               (is_deleted ? "the plan deletes " : "the plan turns off ") + name, path);
+               (is_deleted ? "the plan deletes " : "the plan turns off ") + name, path)
+          .fix = now_ == nullptr && to_.creates(*old_.kind)
+                     ? "if it is only renamed, set moved = \"" + old_.label() + "\" in the new router"
+                     : "";
       if (is_deleted)
         to_.list("the plan deletes", "gateway",
                  name + (seen ? " on " + active : "") +
@@ -167,9 +171,9 @@ class RouterLosses {
              is_stopped && is_last ? stop + " stops its last chassis" : fault,
              is_planned_stop || !seen ? std::vector<Uuid>() : path);
     if (!is_last && successor != active)
-      to_.found.harms.push_back(
-          {std::move(rows), is_stopped ? active : "",
-           fmt::format("{} works on {}, and would not afterwards: {}", name, active, fault), subject_});
+      to_.found.harms.push_back({std::move(rows), is_stopped ? active : "",
+                                 fmt::format("{} works on {}, and would stop: {}", name, active, fault),
+                                 subject_});
   }
 
   void check_link(const Link& link) {
@@ -182,8 +186,8 @@ class RouterLosses {
           if (next.is_enabled() && physical_networks_of(to_.after.model, *next.on).contains(network))
             ports.push_back(next.router_port);
       if (ports.empty()) {
-        to_.lose(subject_, "its physical network " + network, "none of its ports is on that network any more",
-                 {port.uuid});
+        to_.lose(subject_, "its physical network " + network,
+                 "none of its ports is on that network and VLAN any more", {port.uuid});
         continue;
       }
       for (const Ip& ip : ips_of(port)) {
@@ -229,19 +233,40 @@ class RouterLosses {
     }
   }
 
+  /// The first next hop of a policy or route if none of them takes packets.
+  std::optional<Ip> dead_hop_of(Ways& ways, const Row& rule) const {
+    const std::vector<std::pair<const Row*, Ip>> hops = ways.next_hops(rule);
+    for (const auto& [port, hop] : hops)
+      if (to_.arrives({.end = ways.beyond(*port, hop)})) return std::nullopt;
+    return hops.empty() ? std::nullopt : std::optional(hops.front().second);
+  }
+
+  /// Policies and routes by source take packets away from the routes that check_routes() follows.
+  void check_diversions() {
+    for (const RowKind* kind : {&catalog::router_policy(), &catalog::static_route()})
+      for (const Row& rule : to_.after.model.children(*now_, *kind)) {
+        if (kind == &catalog::static_route() && rule.text("policy") != "src-ip") continue;
+        const Row* old = to_.before.model.find(*kind, rule.uuid);
+        if (const std::optional<Ip> hop = dead_hop_of(to_.new_ways, rule);
+            hop && (old == nullptr || !dead_hop_of(to_.old_ways, *old)))
+          to_.lose(subject_, "its next hop for the packets of " + rule.subject(),
+                   "no bound port has " + hop->text());
+      }
+  }
+
   void check_source_nat() {
     if (!to_.changed().contains(&old_)) return;
     for (const auto& [external, rule] : to_.before.model.nat_of(old_)) {
       const std::optional<NatRule> nat =
           to_.later(*rule) != nullptr && !to_.changed().contains(rule) ? std::nullopt : read_nat(*rule);
       if (!nat || nat->is_inbound) continue;
-      for (const auto& [ip, port] : to_.samples_of(to_.region_of(old_))) {
+      for (const auto& [ip, port] : to_.guests_in(to_.region_of(old_), nat->internal)) {
         const auto covers = [&](const auto& other) {
           const std::optional<NatRule> next = read_nat(*other.second);
           return next && next->is_outbound && next->internal.contains(ip);
         };
         const auto [first, end] = to_.after.model.nat_of(*now_).equal_range(external);
-        if (nat->internal.contains(ip) && std::none_of(first, end, covers) &&
+        if (std::none_of(first, end, covers) &&
             std::ranges::any_of(to_.new_ways.from(*now_, ip),
                                 [&](const Way& way) { return way.end.kind == Neighbour::Kind::guest; }))
           to_.lose(subject_, "SNAT for " + nat->internal.text(),

@@ -18,7 +18,9 @@ namespace {
 bool has_target(const Comparison& comparison, Ways& ways, const Row& holder, const Translation& translation) {
   return std::ranges::any_of(translation.inner, [&](const ServiceAddress& inner) {
     return std::ranges::any_of(ways.from(holder, inner.ip), [&](const Way& way) {
-      return way.end.kind != Neighbour::Kind::router && comparison.arrives(way);
+      // A default route does not lead to a port that is yet to be created.
+      const bool is_missing = way.end.port == nullptr && !comparison.after.model.ports_with(inner.ip).empty();
+      return way.end.kind != Neighbour::Kind::router && !is_missing && comparison.arrives(way);
     });
   });
 }

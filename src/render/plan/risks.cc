@@ -80,19 +80,20 @@ Section losses_section(const std::vector<Loss>& losses, std::size_t most_names) 
   }
   List list;
   for (const auto& [loss, subjects] : groups) {
-    ListItem& item =
-        list.items.emplace_back(ListItem{.label = "! ",
-                                         .text = one_line(few_names(subjects, most_names) +
-                                                          (subjects.size() == 1 ? " loses " : " each lose ") +
-                                                          loss->loses + ": " + loss->cause),
-                                         .tone = Tone::bad});
+    ListItem& item = list.items.emplace_back(ListItem{
+        .label = "! ",
+        .text =
+            one_line(few_names(subjects, most_names) + (subjects.size() == 1 ? " loses " : ": each loses ") +
+                     loss->loses + ": " + loss->cause),
+        .tone = Tone::bad});
     if (loss->status == Loss::Status::accepted) item.text += " (accepted)";
     if (loss->status == Loss::Status::deferred) item.text += " (avoided: the change is deferred)";
     if (!loss->fix.empty()) item.below.push_back({.text = one_line(loss->fix), .indent = 6});
   }
   if (!refused.empty())
     list.items.push_back(
-        {.text = one_line("kiln refuses these losses unless it gets" + options_to_accept(refused))});
+        {.text = one_line("`on-loss` refuses this plan. To accept the losses, apply it with" +
+                          options_to_accept(refused))});
   return {.title = "Losses (in use now, and taken away)", .blocks = {std::move(list)}, .tone = Tone::bad};
 }
 

@@ -2,6 +2,7 @@
 import copy
 import json
 import re
+import re
 from dataclasses import dataclass
 
 from .networks import SPARE_FLOATING_IP, SPARE_VIP, TCP_PORTS
@@ -12,6 +13,7 @@ KINDS = {"delete": 24, "rename": 12, "mistype": 22, "change": 14, "add": 22, "ad
 # Each shape of place is equally likely, so that rare keys get as many edits as common ones. These matter more.
 WEIGHTS = {("switches", "ports"): 8, ("switches",): 3, ("routers",): 2, ("security-groups",): 2,
            ("routers", "uplink", "nodes"): 4}
+ROUTING_KINDS, ROUTING_INTERVAL = {"divert": 3, "add-peer": 1}, 8
 RULE_LISTS = ("ingress", "egress", "acls", "policies")
 
 
@@ -153,11 +155,40 @@ class Editor:
         at(self.tables, place[:-2]).setdefault(place[-2], {})
         return self.put(place, value)
 
+    def add_peer(self):
+        if "edge" not in self.values.names("routers"):
+            return None
+        name, subnet = self.values.new_name(), f"10.3.{self.random.randrange(250)}.0/24"
+        if name in json.dumps(self.tables) or subnet in json.dumps(self.tables):
+            return None
+        return " and ".join([self.put(("routers", name), {"peers": ["edge"]}),
+                             self.put(("switches", name), {"subnet": subnet, "router": name, "ports": {"p": {}}})])
 
-def edit(schema, configuration, random):
+    def divert(self):
+        """Sends the packets for one port, from one subnet or for the outside to the outside or to a free address."""
+        choice, name = self.random.choice, self.values.new_name()
+        addresses = [value for place, value in walk(self.tables) if place[-1] == "ip" and re.fullmatch(r"10[.\d]+", str(value))]
+        if not addresses or "edge" not in self.values.names("routers"):
+            return None
+        host, other = choice(addresses), choice(addresses)
+        subnet, free = host.rpartition(".")[0] + ".0/24", other.rpartition(".")[0] + ".77"
+        table, rule = choice([
+            ("routes", {"ip-prefix": f"{host}/32", "nexthop": choice([free, "203.0.113.1"])}),
+            ("routes", {"ip-prefix": "0.0.0.0/0", "nexthop": free}),
+            ("routes", {"ip-prefix": f"{host}/32", "policy": "src-ip", "nexthop": free}),
+            ("policies", {"priority": 50, "match": f"ip4.src == {subnet}", "action": "reroute", "nexthops": [free]}),
+        ])
+        self.tables["routers"]["edge"].setdefault(table, {})
+        return self.put(("routers", "edge", table, name), rule)
+
+
+def edit(schema, configuration, random, number):
     """Returns an edit that changes the configuration. It may be invalid."""
+    # Routing needs several values that fit each other, which edits of single places seldom produce.
+    kinds = ROUTING_KINDS if number % ROUTING_INTERVAL == 0 else KINDS
     while True:
-        kind, editor = random.choices(list(KINDS), KINDS.values())[0], Editor(schema, configuration, random)
+        kind, editor = random.choices(list(kinds), kinds.values())[0], Editor(schema, configuration, random)
+        kinds = KINDS
         text = getattr(editor, kind.replace("-", "_"))()
         if text and editor.tables != configuration:
             return Edit(kind, f"{kind} {text}", editor.tables)

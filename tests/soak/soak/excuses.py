@@ -166,9 +166,19 @@ def involves_switch(change, entry, switch):
     return has_listed_address(change, entry)
 
 
+def diverts(change, entry):
+    """A route or a rerouting policy is listed for what it may open. Only a running guest may still forward its packets."""
+    text = " ".join(entry["after"])
+    hops = ADDRESS.findall(text.partition("nexthop")[2])[:1]
+    guests = {address for machine in change.after.machines if machine.iface_id for address in machine.addresses}
+    return bool(hops) and not set(hops) & guests and entry["key"].startswith(("routes", "policies"))
+
+
 def involves_router(change, entry, kind, name):
     path, (router, _, child) = change.path, name.partition("/")
     if router not in path.routers or not re.search("router|route|NAT|policy", kind):
+        return False
+    if not change.opened and diverts(change, entry):
         return False
     if entry["key"].startswith("inbound") and not path.physical:
         return False

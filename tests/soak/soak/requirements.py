@@ -111,7 +111,7 @@ def wrong_exit_code(apply):
 def loss_of_harmless_edit(apply):
     """An edit of an unused object can still do harm, for example by taking an address. Its losses are then true."""
     did_no_harm = apply.code in (APPLIED, INCOMPLETE) and not apply.changes and not apply.losses("deferred")
-    if apply.kind == "add-sound" or (did_no_harm and apply.edited and all(is_unused(apply, each) for each in apply.edited)):
+    if apply.kind in ("add-sound", "add-peer") or (did_no_harm and apply.edited and all(is_unused(apply, each) for each in apply.edited)):
         return [f"{loss['subject']} loses {loss['loses']}: {loss['cause']}" for loss in apply.losses()]
     return []
 

@@ -127,7 +127,7 @@ class Session:
         while number < edits:
             attempt += 1
             chance = random.Random(f"edit {seed} {attempt}")
-            change = edit(schema, without_moved(self.state.configuration), chance)
+            change = edit(schema, without_moved(self.state.configuration), chance, number + 1)
             configuration = with_safety(change.configuration, chance.random() < 0.4 and schema.has_on_loss)
             override, choice = chance.random() < 0.5, chance.random()
             self.site.write(configuration)

@@ -185,6 +185,10 @@ class Topology:
         if probe.protocol == "dhcp":
             return path
         self.follow(path, start, probe.address, probe.detail)
+        # A static route also takes the packets for a further address of a neighbour.
+        path.routers |= {key for kind, key in self.links[start] if kind == "router"
+                         and any(is_within(probe.address, route["ip_prefix"]) and not route["ip_prefix"].endswith("/0")
+                                 for route in self.children(self.routers[key], "static_routes"))}
         if probe.protocol == "dns":  # the query goes to the gateway's MAC address, and the switch answers it
             path.routers |= {key for kind, key in self.links[start] if kind == "router"}
         elif path.physical or path.translated:
