@@ -141,6 +141,8 @@ std::vector<std::string> unchecked_networks(const Context& context) {
   std::vector<std::string> unchecked;
   add_gateway_troubles(context, troubles, unchecked);
   add_rule_troubles(context, troubles, unchecked);
+  std::set<std::string> seen;
+  std::erase_if(unchecked, [&](const std::string& name) { return !seen.insert(name).second; });
   const bool lacks_table = context.desired.connects_directly() && context.desired.southbound.remotes.empty();
   if (!unchecked.empty())
     sentences.push_back(

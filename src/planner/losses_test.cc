@@ -49,7 +49,9 @@ class LossesTest : public testing::Test, public health::LiveDeployment {
     manage(catalog::logical_switch_port(), "out/r", {},
            {{"type", "router"}, {"options", Value::string_map({{"router-port", "r-out"}})}});
     manage(catalog::logical_switch_port(), "out/wire", {},
-           {{"type", "localnet"}, {"options", Value::string_map({{"network_name", "public"}})}});
+           {{"type", "localnet"},
+            {"addresses", "unknown"},
+            {"options", Value::string_map({{"network_name", "public"}})}});
     for (const auto& [name, node] : desired.nodes) {
       insert(Database::open_vswitch, "Bridge", {{"name", "br-ex"}}, name);
       insert(Database::open_vswitch, "Open_vSwitch",

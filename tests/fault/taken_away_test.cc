@@ -248,6 +248,7 @@ const std::map<std::string, std::string>& excused() {
       {"safety.left-databases", kHow},
       {"safety.strict", kHow},
       {"safety.on-failed-check", kHow},
+      {"safety.on-loss", kHow},
       {"audit.enabled", kHow},
       {"ca.mode", "another authority"},
       {"ca.dir", "another authority"},

@@ -93,6 +93,35 @@ load losses
   loses
 }
 
+@test "a dynamic address, SNAT of one guest and the mapping of a health check can be lost" {
+  in_use 'switches.d = { other-config.subnet = "10.0.5.0/24", ports.d1.addresses = ["02:00:00:00:05:02 dynamic"] }' \
+    'load-balancers.l.router = "r"' 'load-balancers.l.health-check = true' 'load-balancers.l.vips."10.0.9.80:80" = "b/b1:80"'
+  plug d-d1
+  edit s/10.0.5.0/10.0.6.0/
+  loses 'd/d1: its address 10.0.5.2'
+  edit 's/other-config.subnet/other-config.exclude_ips = "10.0.5.2..10.0.5.9", &/'
+  loses 'd/d1: its address 10.0.5.2'
+  edit s/05:02/05:22/
+  loses 'd/d1: its MAC address 02:00:00:00:05:02'
+  edit '' 'load-balancers.l.ip-port-mappings."10.0.2.11" = "b-b9:10.0.2.254"'
+  loses '10.0.9.80: its last target for tcp/80'
+  local host
+  for host in 1 2; do
+    edit 's/, snat = "auto"//' "routers.r.nat.n = { type = 'snat', external-ip = '203.0.113.2', logical-ip = '10.0.1.1$host' }"
+    loses 'router/r: SNAT for 10.0.1.0/24' 'router/r: SNAT for 10.0.2.0/24'
+  done
+}
+
+@test "a new appliance may take new networks, but not the default route" {
+  in_use
+  local appliance='switches.n = { subnet = "10.0.4.0/24", router = "r", ports.fw.ip = "10.0.4.5", ports.n1.ip = "10.0.4.6" }'
+  edit '' "$appliance" 'routers.r.routes.x = { ip-prefix = "10.8.0.0/16", nexthop = "10.0.4.5" }' \
+    'routers.r.policies.x = { priority = 100, match = "ip4.src == 10.0.4.6", action = "reroute", nexthops = ["10.0.4.5"] }'
+  loses
+  edit '' "$appliance" 'routers.r.routes.x = { ip-prefix = "0.0.0.0/1", nexthop = "10.0.4.5" }'
+  loses 'router/r: its next hop 203.0.113.1'
+}
+
 @test "the repair of a manual edit that broke a port is no loss" {
   in_use
   ovn-nbctl lsp-set-addresses a-a1 '02:00:00:00:00:99 10.0.1.99' -- lsp-set-port-security a-a2 '02:00:00:00:00:98 10.0.1.98' \

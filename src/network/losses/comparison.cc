@@ -124,7 +124,8 @@ bool Comparison::arrives(const Way& way) const {
          is_bound(before.model.named(*port->kind, port->name()));
 }
 
-std::vector<std::pair<Ip, const Row*>> Comparison::guests_in(const Region& region, const Prefix& network) {
+std::vector<std::pair<Ip, const Row*>> Comparison::guests_in(const Region& region, const Prefix& network,
+                                                             bool wants_all) {
   std::vector<std::pair<Ip, const Row*>> samples;
   std::set<const Row*> unsampled(region.members.begin(), region.members.end());
   const auto take = [&](const Ip& ip, const Row& old) {
@@ -133,7 +134,7 @@ std::vector<std::pair<Ip, const Row*>> Comparison::guests_in(const Region& regio
     if (const Row* now = guest ? next_port(old, *guest) : nullptr;
         now != nullptr && std::ranges::count(ips_of(*now), ip) > 0) {
       samples.emplace_back(ip, &old);
-      unsampled.erase(old.parent);
+      if (!wants_all) unsampled.erase(old.parent);
     }
   };
   if (network.length > 0) {
@@ -155,13 +156,19 @@ std::optional<LostWay> Comparison::lost_way(const Row& old, const Row& now, cons
                                             Others others) {
   const auto compare = [&](const Ip& ip, const Row* guest) -> std::optional<LostWay> {
     // Without BFD, a router also uses a dead one of several equal routes.
-    const auto is_cut = [](const Way& way) {
-      return way.is_dead() && (way.stuck_at != nullptr ||
-                               (way.routes.back()->next_hop && !way.routes.back()->row->is_set("bfd")));
+    const auto is_cut = [&](const Way& way) {
+      if (way.stuck_at != nullptr || way.routes.empty()) return way.is_dead();
+      const RoutingTable::Entry& last = *way.routes.back();
+      // A new appliance may take a network that was unused, but not the default route.
+      return last.row != nullptr && last.next_hop && !last.row->is_set("bfd") &&
+             (way.is_dead() || (last.prefix.length <= 1 && way.why.empty() && !arrives(way)));
     };
     std::vector<Way> worked = old_ways.from(old, ip);
     const bool was_cut = std::ranges::any_of(worked, is_cut);
-    std::erase_if(worked, [&](const Way& way) { return way.routes.empty() || !arrives(way); });
+    std::erase_if(worked, [&](const Way& way) {
+      return way.routes.empty() || !arrives(way) ||
+             (guest != nullptr && way.end.kind == Neighbour::Kind::outside);
+    });
     if (worked.empty()) return std::nullopt;
     const std::vector<Way> ways = new_ways.from(now, ip);
     const auto is_as_good = [&](const Way& way) {
@@ -234,7 +241,7 @@ Losses Comparison::take() && {
 std::set<std::string> physical_networks_of(const Model& model, const Row& on) {
   std::set<std::string> networks;
   for (const Row* port : model.localnets_of(on))
-    if (port->flag("enabled"))
+    if (port->flag("enabled") && std::ranges::count(address_entries(*port), "unknown") > 0)
       networks.insert(physnet_of(*port) +
                       (vlan_of(*port) == 0 ? "" : fmt::format(", VLAN {}", vlan_of(*port))));
   return networks;

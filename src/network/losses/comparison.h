@@ -62,8 +62,9 @@ class Comparison {
   /// other hosts in that network count as `others` says.
   enum class Others : unsigned char { ignored, need_any_way, need_same_next_hop };
   std::optional<LostWay> lost_way(const Row& old, const Row& now, const Prefix& network, Others others);
-  /// From each switch of the region, one guest that has an address in the network and keeps it.
-  std::vector<std::pair<Ip, const Row*>> guests_in(const Region& region, const Prefix& network);
+  /// The guests of the region that have an address in the network and keep it; by default one of each switch.
+  std::vector<std::pair<Ip, const Row*>> guests_in(const Region& region, const Prefix& network,
+                                                   bool wants_all = false);
   /// Why the rules find that a row of this version cannot work, or "".
   const std::string& problem_of(const Version& version, const Row& row);
 

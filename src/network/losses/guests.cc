@@ -31,6 +31,16 @@ std::string to_keep(const char* key, const std::string& value, const Row& now) {
              : fmt::format("to keep it, set {} = {} in {} {}", key, value, now.kind->one, now.label());
 }
 
+/// `ranges` is such as "10.0.0.2 10.0.0.5..10.0.0.9".
+bool is_in_ranges(const Ip& ip, const std::string& ranges) {
+  return std::ranges::any_of(words_of(ranges), [&](const std::string& range) {
+    const std::size_t dots = range.find("..");
+    const std::optional<Ip> first = Ip::parse(range.substr(0, dots));
+    return first && first <= ip &&
+           ip <= (dots == std::string::npos ? first : Ip::parse(range.substr(dots + 2)));
+  });
+}
+
 bool may_send_as(const Row& port, Mac mac) {
   const std::vector<std::string> entries = port.value("port-security").as_strings();
   return entries.empty() || std::ranges::any_of(entries, [&](const std::string& entry) {
@@ -136,6 +146,19 @@ class GuestLosses {
                                [&](const std::string& one) { return one == own || one == hostname; });
   }
 
+  bool keeps_virtual_parents() const {
+    const std::vector<std::string> remaining = split(now_->option("virtual-parents"), ',');
+    const auto stays = [&](const std::string& name) {
+      const Row* const parent = to_.before.model.named(*old_.kind, name);
+      const std::optional<Guest> guest = parent == nullptr ? std::nullopt : to_.guest_on(*parent);
+      const Row* const next =
+          guest && guest->chassis == guest_.chassis ? to_.next_port(*parent, *guest) : nullptr;
+      return next == nullptr || std::ranges::count(remaining, next->name()) > 0;
+    };
+    return now_->option("virtual-ip") == old_.option("virtual-ip") &&
+           std::ranges::all_of(split(old_.option("virtual-parents"), ','), stays);
+  }
+
   bool keeps_binding() {
     constexpr const char* kBinding = "its binding";
     if (const Row* same = to_.later(old_); now_ == nullptr && same == nullptr)
@@ -155,6 +178,8 @@ class GuestLosses {
              now_->text("parent-name") != old_.text("parent-name") ||
              (old_.is_set("parent-name") && vlan_of(*now_) != vlan_of(old_)))
       cut_off(kBinding, "the plan changes the type, parent or tag of the port");
+    else if (old_.text("type") == "virtual" && !keeps_virtual_parents())
+      cut_off(kBinding, "the plan changes the virtual IP of the port, or removes a bound parent");
     else if (!may_be_bound_here())
       cut_off(kBinding, "only chassis " + now_->option("requested-chassis") + " may bind the port");
     return !to_.cut_off.contains(&old_);
@@ -170,10 +195,30 @@ class GuestLosses {
     return "to keep it, leave its network in `subnet` of switch " + now_->parent->label();
   }
 
-  void check_addresses() {
+  /// The planned row still has what ovn-northd assigned, which it may now take back.
+  std::vector<PortAddress> next_addresses() const {
     std::vector<PortAddress> listed = addresses_of(*now_);
-    // ovn-northd takes back what it has assigned.
-    if (!is_dynamic(*now_) && now_->column("dynamic_addresses").only_string() != nullptr) listed.pop_back();
+    const std::string* const text = now_->column("dynamic_addresses").only_string();
+    if (text == nullptr || !parse_mac(text->substr(0, text->find(' ')))) return listed;
+    PortAddress assigned = listed.back();
+    listed.pop_back();
+    if (!is_dynamic(*now_)) return listed;
+    if (!listed.empty() && listed.front().mac) assigned.mac = listed.front().mac;
+    const auto setting = [](const Row& port, const char* key) {
+      return port.parent->entry("other-config", key);
+    };
+    std::erase_if(assigned.ips, [&](const Prefix& one) {
+      if (one.address.v6) return setting(old_, "ipv6_prefix") != setting(*now_, "ipv6_prefix");
+      const std::optional<Prefix> subnet = Prefix::parse(setting(*now_, "subnet"));
+      return !subnet || !subnet->contains(one.address) ||
+             is_in_ranges(one.address, setting(*now_, "exclude_ips"));
+    });
+    listed.push_back(std::move(assigned));
+    return listed;
+  }
+
+  void check_addresses() {
+    const std::vector<PortAddress> listed = next_addresses();
     const bool takes_any = listed.empty() && std::ranges::count(address_entries(*now_), "unknown") > 0;
     const RowSpec* const spec = now_->spec();
     const auto advice = [&](const char* key, const std::string& value) {

@@ -10,6 +10,8 @@
 
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "match/parse.h"
+#include "network/host_settings.h"
 #include "network/losses/comparison.h"
 #include "network/ports.h"
 #include "network/translations.h"
@@ -70,6 +72,21 @@ std::set<RouteKey> route_keys(Ways& ways, const Row& router) {
                                                           : router.uuid);
   }
   return keys;
+}
+
+/// The networks whose packets a policy or a route by source takes. Empty if they are not written as such.
+std::vector<Prefix> sources_of(const Row& rule) {
+  if (rule.kind == &catalog::static_route()) return addresses_in_option(rule.text("ip-prefix"));
+  std::vector<Prefix> sources;
+  if (const match::Parsed parsed = match::parse(rule.text("match")); parsed.expression)
+    for (const match::Leaf& leaf : match::leaves(*parsed.expression))
+      for (const match::Constant& constant : leaf.constants) {
+        if (leaf.field != "ip4.src" && leaf.field != "ip6.src") continue;
+        const std::optional<Prefix> network = Prefix::parse(constant.range.in(rule.text("match")));
+        if (!network || leaf.negated || leaf.op != match::Operator::equal) return {};
+        sources.push_back(*network);
+      }
+  return sources;
 }
 
 class RouterLosses {
@@ -245,10 +262,17 @@ class RouterLosses {
   void check_diversions() {
     for (const RowKind* kind : {&catalog::router_policy(), &catalog::static_route()})
       for (const Row& rule : to_.after.model.children(*now_, *kind)) {
-        if (kind == &catalog::static_route() && rule.text("policy") != "src-ip") continue;
+        if (kind == &catalog::static_route() ? rule.text("policy") != "src-ip"
+                                             : rule.text("action") != "reroute")
+          continue;
+        const std::vector<Prefix> sources = sources_of(rule);
+        const auto has_guests = [&](const Prefix& one) {
+          return !to_.guests_in(to_.region_of(old_), one).empty();
+        };
         const Row* old = to_.before.model.find(*kind, rule.uuid);
         if (const std::optional<Ip> hop = dead_hop_of(to_.new_ways, rule);
-            hop && (old == nullptr || !dead_hop_of(to_.old_ways, *old)))
+            hop && (old != nullptr ? !dead_hop_of(to_.old_ways, *old)
+                                   : sources.empty() || std::ranges::any_of(sources, has_guests)))
           to_.lose(subject_, "its next hop for the packets of " + rule.subject(),
                    "no bound port has " + hop->text());
       }
@@ -260,7 +284,7 @@ class RouterLosses {
       const std::optional<NatRule> nat =
           to_.later(*rule) != nullptr && !to_.changed().contains(rule) ? std::nullopt : read_nat(*rule);
       if (!nat || nat->is_inbound) continue;
-      for (const auto& [ip, port] : to_.guests_in(to_.region_of(old_), nat->internal)) {
+      for (const auto& [ip, port] : to_.guests_in(to_.region_of(old_), nat->internal, true)) {
         const auto covers = [&](const auto& other) {
           const std::optional<NatRule> next = read_nat(*other.second);
           return next && next->is_outbound && next->internal.contains(ip);

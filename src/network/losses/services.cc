@@ -15,13 +15,25 @@
 namespace kiln::network {
 namespace {
 
+/// True if OVN checks the backend through a port that does not exist.
+bool fails_health_check(const Model& model, const Translation& vip, const ServiceAddress& backend) {
+  if (vip.is_nat()) return false;
+  const BackendMapping mapping = read_backend_mapping(vip.row->entry("ip-port-mappings", backend.host()));
+  return !mapping.port.empty() && !mapping.is_remote && model.port_named(mapping.port) == nullptr &&
+         std::ranges::any_of(model.children(*vip.row, catalog::health_check()),
+                             [&](const Row& check) { return check.text("vip") == vip.name; });
+}
+
 bool has_target(const Comparison& comparison, Ways& ways, const Row& holder, const Translation& translation) {
+  const Model& model = &ways == &comparison.old_ways ? comparison.before.model : comparison.after.model;
   return std::ranges::any_of(translation.inner, [&](const ServiceAddress& inner) {
-    return std::ranges::any_of(ways.from(holder, inner.ip), [&](const Way& way) {
-      // A default route does not lead to a port that is yet to be created.
-      const bool is_missing = way.end.port == nullptr && !comparison.after.model.ports_with(inner.ip).empty();
-      return way.end.kind != Neighbour::Kind::router && !is_missing && comparison.arrives(way);
-    });
+    return !fails_health_check(model, translation, inner) &&
+           std::ranges::any_of(ways.from(holder, inner.ip), [&](const Way& way) {
+             // A default route does not lead to a port that is yet to be created.
+             const bool is_missing =
+                 way.end.port == nullptr && !comparison.after.model.ports_with(inner.ip).empty();
+             return way.end.kind != Neighbour::Kind::router && !is_missing && comparison.arrives(way);
+           });
   });
 }
 

@@ -2,7 +2,6 @@
 import copy
 import json
 import re
-import re
 from dataclasses import dataclass
 
 from .networks import SPARE_FLOATING_IP, SPARE_VIP, TCP_PORTS

@@ -145,6 +145,7 @@ class Session:
             if applies[-1].code in (INVALID, REFUSED) and self.state is self.healthy:
                 continue
             can_stay = was_healthy and applies[-1].code == APPLIED and not has_delayed_key(configuration)
+            can_stay = can_stay and change.kind != "divert"  # with two equal routes, each probe may take another
             if can_stay and not any(each.changes or each.losses() for each in applies) and choice < 0.8:
                 self.keep()
             elif not (can_stay and choice > 0.85):  # otherwise the next edit meets a network that may be broken
