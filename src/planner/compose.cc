@@ -1,3 +1,5 @@
+#include <set>
+
 #include "planner/compose.h"
 
 #include "planner/batch.h"
@@ -17,10 +19,18 @@ Result<Plan> compose_graph(ResourceGraph graph, const Facts& facts, Random& rand
   plan.part = to_text(scope);
   plan.left_out = limit(scope, graph, changes);
   // What this run is not about is no change of it.
-  if (why_not)
-    for (std::size_t at = 0; at < changes.size(); ++at)
-      if (Change& change = changes[at]; change.verb != Verb::none)
-        if (auto hindrance = why_not(change)) defer(change, std::move(*hindrance));
+  std::set<std::size_t> usable;  // they keep working as they are, so new rows need not wait for them
+  for (std::size_t at = 0; why_not && at < changes.size(); ++at)
+    if (Change& change = changes[at]; change.verb != Verb::none)
+      if (auto hindrance = why_not(change)) {
+        if (hindrance->reason == Reason::harmful && change.verb == Verb::update && !change.touches("name") &&
+            !change.touches(kOwnerKey))
+          usable.insert(at);
+        defer(change, std::move(*hindrance));
+      }
+  for (std::size_t at = 0; !usable.empty() && at < changes.size(); ++at)
+    if (changes[at].verb == Verb::create)
+      for (Edge& need : graph.needs[at]) need.order_only = need.order_only || usable.contains(need.to);
   // Nor is what cannot be done now.
   StepsOfResources asked = ask_for_steps(graph, facts, random, changes);
   plan.changes = std::move(changes).take();

@@ -95,8 +95,12 @@ class Protection {
   void keep_addresses_of(const network::Row& port, const std::string& why) {
     if (port.kind == &catalog::logical_router_port()) {
       words_.emplace(network::mac_of(port), why);
-      for (const Prefix& own : network::networks_of(port))
+      const network::Link* const link = ways_.link_of(port);
+      if (link != nullptr) gateways_.emplace(link, why);
+      for (const Prefix& own : network::networks_of(port)) {
         for (const Prefix& word : {own, own.network()}) words_.emplace(word.text(), why);
+        if (link != nullptr && !leaving_.contains(link->on)) shared_subnets_.insert(own.network().text());
+      }
     }
     for (const Ip& ip : network::ips_of(port)) words_.emplace(ip.text(), why);
   }
@@ -134,13 +138,8 @@ class Protection {
     const bool is_switch_port = row.kind == &catalog::logical_switch_port();
     if (is_switch_port || row.kind == &catalog::logical_router_port()) keep_addresses_of(row, why);
     if (is_switch_port)
-      for (const network::Link& link : model_.links_of(*row.parent)) {
+      for (const network::Link& link : model_.links_of(*row.parent))
         keep_addresses_of(*link.router_port, why);
-        gateways_.emplace(&link, why);
-        if (!leaving_.contains(link.on))
-          for (const Prefix& own : network::networks_of(*link.router_port))
-            shared_subnets_.insert(own.network().text());
-      }
     if (is_switch_port)
       for (const network::Row* localnet : model_.localnets_of(*row.parent)) keep(*localnet, why);
     if (row.kind == &catalog::logical_router())
@@ -216,8 +215,9 @@ class Protection {
       if (kept_.contains(link->router_port) &&
           (spec->parent == link->router().label() || spec->text("switch") == link->on->label()))
         for (const Prefix& network : network::networks_of(*spec))
-          if (std::ranges::any_of(network::ips_of(*link->router_port),
-                                  [&](const Ip& ip) { return network.contains(ip); }))
+          if (std::ranges::any_of(network::ips_of(*link->router_port), [&](const Ip& ip) {
+                return spec->parent == link->router().label() ? network.contains(ip) : network.address == ip;
+              }))
             return &why;
     return nullptr;
   }

@@ -75,6 +75,7 @@ not_warned() {
   # Another network has a port with the address of a backend, and a backend outside OVN has no port.
   ovn-nbctl ls-add theirs -- lsp-add theirs twin -- lsp-set-addresses twin '02:00:00:00:09:01 192.0.2.9'
   echo 'vips."10.0.9.2:443" = "192.0.2.9:443"' >> "$file"
+  sed -i '/^\[routers.r\]/a routes.out = { ip-prefix = "192.0.2.0/24", nexthop = "10.0.1.11" }' "$file"
   run -0 apply
   not_warned
   printf '%s\n' 'vips."10.0.9.3:443" = "@nobody"' '[port-groups.nobody]' >> "$file"

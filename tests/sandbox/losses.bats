@@ -302,6 +302,19 @@ keeps_all() {
   run -7 apply
   rows | diff before - | grep '^[<>]' > changed
   run -1 grep -v 'nw:dns/switch\.' changed
+  edit /^load-balancers/d 'switches.c = { subnet = "10.0.3.0/24", router = "r" }'
+  run -7 apply
+  ovn-nbctl get Logical_Router_Port r-c name
+}
+
+@test "a protected router holds no rule of a group, and gets no twin" {
+  in_use 'routers.r.protect = true' 'switches.b.ports.b1.security-groups = "db"' \
+    'security-groups.db.ingress = [{ from = "a/*", tcp = 5432 }]'
+  edit '/^routers/d; s/router = "r"/router = "q"/; s/5432/5433/' 'routers.q = {}'
+  run -7 apply
+  run -0 ovn-nbctl acl-list db
+  [[ $output == *5433* && $output != *5432* ]]
+  run -1 ovn-nbctl get Logical_Router_Port q-a name
 }
 
 @test "a router still answers ARP for an address that one of two load balancers gives up" {

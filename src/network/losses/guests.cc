@@ -146,6 +146,14 @@ class GuestLosses {
                                [&](const std::string& one) { return one == own || one == hostname; });
   }
 
+  std::string rename_advice() const {
+    if (!to_.creates(*old_.kind)) return "";
+    const bool has_new_switch = to_.later(*old_.parent) == nullptr && to_.creates(*old_.parent->kind);
+    return fmt::format(
+        "if it is only renamed, set name = \"{}\" in the new port{}", old_.name(),
+        has_new_switch ? ", and moved = \"" + old_.parent->label() + "\" in the new switch" : "");
+  }
+
   bool keeps_virtual_parents() const {
     const std::vector<std::string> remaining = split(now_->option("virtual-parents"), ',');
     const auto stays = [&](const std::string& name) {
@@ -162,11 +170,7 @@ class GuestLosses {
   bool keeps_binding() {
     constexpr const char* kBinding = "its binding";
     if (const Row* same = to_.later(old_); now_ == nullptr && same == nullptr)
-      cut_off(kBinding, "the plan deletes the port",
-              to_.creates(*old_.kind)
-                  ? "if it is only renamed, set name = \"" + old_.name() + "\" in the new port"
-                  : "",
-              "the plan deletes");
+      cut_off(kBinding, "the plan deletes the port", rename_advice(), "the plan deletes");
     else if (same != nullptr && same != now_)
       cut_off(kBinding,
               fmt::format("its interface has the name {}, and the plan renames the port to {}", old_.name(),

@@ -82,6 +82,7 @@ void compare_translation(Comparison& to, const Translation& old) {
   for (const Row* holder : holders)
     if (const Row* now = to.later(*holder);
         now != nullptr && !is_for_bgp(*now) && !applies(*now) &&
+        (now->kind == &catalog::logical_switch() || !to.after.model.links_of(*now).empty()) &&
         std::ranges::none_of(to.after.model.links_of(*now),
                              [&](const Link& link) { return applies(link.router()); }))
       return lose("its clients on " + holder->subject(),
