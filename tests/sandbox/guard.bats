@@ -120,7 +120,7 @@ rows_are() {
   typo
   run -1 apply --on-failed-check report
   ovn-nbctl remove NB_Global . external_ids kiln.lab.checks
-  set_record runs "$(record runs | sed -E 's/ 2(\\n|$)/\1/g')"
+  set_record runs "$(record runs | sed -E 's/ [0-9](\\n|$)/\1/g')"
   add 'switches.a.ports.a2 = {}'
   run -1 apply
   ovn-nbctl get Logical_Switch_Port a-a2 name

@@ -89,6 +89,7 @@ class DeadEnds {
     const RowSpec* const spec = rule.spec();
     if (rule.is_meant() || (spec != nullptr && spec->generated) || !rule.parent->flag("enabled")) return;
     const bool is_route = rule.kind == &catalog::static_route();
+    if (is_route && !Prefix::parse(rule.text("ip-prefix"))) return;
     const char* const key = is_route ? "nexthop" : "nexthops";
     for (const auto& [port, hop] : ways_.next_hops(rule)) {
       const Link* const link = ways_.link_of(*port);
