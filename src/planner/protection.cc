@@ -16,6 +16,7 @@
 #include "network/translations.h"
 #include "network/ways.h"
 #include "planner/access/address_owners.h"
+#include "planner/losses.h"
 #include "resources/nb/rows.h"
 #include "resources/rows/hold.h"
 #include "resources/rows/owned.h"
@@ -84,6 +85,11 @@ class Protection {
       for (const auto& [row, words] : leaving_)
         if (const std::string* why = why_needed(*row, words)) keep(*row, *why);
     }
+    // Half of a replacement would cut off the ports that move to it.
+    for (const Change& change : plan_.changes)
+      if (const std::string* why = change.verb == Verb::create ? why_in_the_way(change) : nullptr)
+        return all_row_changes(plan_, change.id.text() + " would take a gateway address, but " + *why +
+                                          "; for a rename, set `moved`");
     HeldChanges held;
     for (const Change& change : plan_.changes)
       if (const std::string* why = why_held(change))
@@ -224,8 +230,7 @@ class Protection {
 
   const std::string* why_held(const Change& change) const {
     const RowKind* kind = catalog::find_row_kind(change.id.kind);
-    if (kind == nullptr || change.verb == Verb::defer) return nullptr;
-    if (change.verb == Verb::create) return why_in_the_way(change);
+    if (kind == nullptr || change.verb == Verb::defer || change.verb == Verb::create) return nullptr;
     if (change.verb == Verb::remove) {
       const auto kept = kept_.find(model_.find(*kind, change.id.name));
       return kept == kept_.end() ? nullptr : &kept->second;

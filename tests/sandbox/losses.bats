@@ -288,9 +288,9 @@ keeps_all() {
 @test "a protected switch keeps its gateway, DHCP, names and groups" {
   in_use "${protected[@]}" 'switches.b.protect = true'
   keeps_all '/^switches.b/d; /floating/d; s|{ from = "b/b1".*}||'
-  add 'switches.c = { subnet = "10.0.2.0/24", router = "r" }'
+  add 'switches.c = { subnet = "10.0.2.0/24", router = "r", ports.c1.name = "b-b1" }'
   run -7 apply
-  run -1 ovn-nbctl get Logical_Router_Port r-c name
+  rows | diff before -
 }
 
 @test "a protected router or load balancer stays connected" {
@@ -310,11 +310,15 @@ keeps_all() {
 @test "a protected router holds no rule of a group, and gets no twin" {
   in_use 'routers.r.protect = true' 'switches.b.ports.b1.security-groups = "db"' \
     'security-groups.db.ingress = [{ from = "a/*", tcp = 5432 }]'
-  edit '/^routers/d; s/router = "r"/router = "q"/; s/5432/5433/' 'routers.q = {}'
+  rows > before
+  edit '/^routers/d; s/router = "r"/router = "q"/' 'routers.q = {}'
+  run -7 apply
+  shows 'for a rename, set `moved`'
+  rows | diff before -
+  edit '/^routers/d; /\.router =/d; s/5432/5433/'
   run -7 apply
   run -0 ovn-nbctl acl-list db
   [[ $output == *5433* && $output != *5432* ]]
-  run -1 ovn-nbctl get Logical_Router_Port q-a name
 }
 
 @test "a router still answers ARP for an address that one of two load balancers gives up" {
