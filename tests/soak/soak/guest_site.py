@@ -70,6 +70,9 @@ class GuestSite:
         self.bed.settle()
         for host in [*self.hosts.values(), self.bed.outside.router]:
             host.ip("neighbour flush all")
+        # The userspace datapath of Open vSwitch 3.1.0 can abort when a translated connection expires.
+        for chassis in self.bed.chassis.values():
+            chassis.run("ovs-appctl", "dpctl/flush-conntrack")
 
     def rows(self):
         """Returns the northbound rows by table, without the lock and the columns that the daemons write."""
