@@ -93,6 +93,29 @@ load losses
   loses
 }
 
+@test "a router loses its routes only if packets cross it" {
+  in_use 'routers.q.peers = "r"' 'switches.d = { subnet = "10.0.4.0/24", router = "q", ports.d1 = {} }'
+  edit 's/^routers.q.*/routers.q = {}/'
+  loses
+  plug d-d1
+  loses 'router/q: its route to a/a1' 'router/q: its route to b/b1' 'router/r: its route to d/d1'
+}
+
+@test "a new next hop outside OVN is a loss if it takes packets from the default route" {
+  in_use
+  edit '' 'routers.r.routes.second = { ip-prefix = "0.0.0.0/0", nexthop = "203.0.113.9" }'
+  loses 'router/r: its next hop 203.0.113.1'
+  edit '' 'routers.r.routes.partner = { ip-prefix = "192.0.2.0/24", nexthop = "203.0.113.9" }'
+  loses
+  local policy='routers.r.policies.p = { priority = 5, action = "reroute", match = "ip4.src == 10.0.1.0/24'
+  edit '' "$policy"'", nexthops = ["203.0.113.9"] }'
+  loses "router/r: its next hop for the packets of policy \`r/p\`"
+  edit '' "$policy"'", nexthops = ["203.0.113.1"] }'
+  loses
+  edit '' "$policy"' && ip4.dst == 192.0.2.0/24", nexthops = ["203.0.113.9"] }'
+  loses
+}
+
 @test "a dynamic address, SNAT of one guest and the mapping of a health check can be lost" {
   in_use 'switches.d = { other-config.subnet = "10.0.5.0/24", ports.d1.addresses = ["02:00:00:00:05:02 dynamic"] }' \
     'load-balancers.l.router = "r"' 'load-balancers.l.health-check = true' 'load-balancers.l.vips."10.0.9.80:80" = "b/b1:80"'

@@ -124,6 +124,16 @@ bool Comparison::arrives(const Way& way) const {
          is_bound(before.model.named(*port->kind, port->name()));
 }
 
+bool Comparison::is_untried(const Row& router, const Ip& hop, const Neighbour& neighbour) {
+  const Row* const old = before.model.find(*router.kind, router.uuid);
+  if (neighbour.kind != Neighbour::Kind::outside || old == nullptr) return false;
+  for (const RowKind* kind : {&catalog::static_route(), &catalog::router_policy()})
+    for (const Row& rule : before.model.children(*old, *kind))
+      if (std::ranges::count(old_ways.next_hops(rule), hop, &std::pair<const Row*, Ip>::second) > 0)
+        return false;
+  return true;
+}
+
 std::vector<std::pair<Ip, const Row*>> Comparison::guests_in(const Region& region, const Prefix& network,
                                                              bool wants_all) {
   std::vector<std::pair<Ip, const Row*>> samples;
@@ -159,9 +169,10 @@ std::optional<LostWay> Comparison::lost_way(const Row& old, const Row& now, cons
     const auto is_cut = [&](const Way& way) {
       if (way.stuck_at != nullptr || way.routes.empty()) return way.is_dead();
       const RoutingTable::Entry& last = *way.routes.back();
-      // A new appliance may take a network that was unused, but not the default route.
-      return last.row != nullptr && last.next_hop && !last.row->is_set("bfd") &&
-             (way.is_dead() || (last.prefix.length <= 1 && way.why.empty() && !arrives(way)));
+      if (last.row == nullptr || !last.next_hop || last.row->is_set("bfd")) return false;
+      // A new next hop may take a network that was unused, but not the default route.
+      return way.is_dead() || (last.prefix.length <= 1 && way.why.empty() &&
+                               (!arrives(way) || is_untried(*last.row->parent, *last.next_hop, way.end)));
     };
     std::vector<Way> worked = old_ways.from(old, ip);
     const bool was_cut = std::ranges::any_of(worked, is_cut);
@@ -186,7 +197,9 @@ std::optional<LostWay> Comparison::lost_way(const Row& old, const Row& now, cons
         .what = hop == ip ? "its route to " + target : "its next hop " + hop.text(),
         .cause = way.why.empty()
                      ? fmt::format("packets for {} go to {}{}", target, last_hop_of(way, ip).text(),
-                                   arrives(way) ? " instead" : ", whose port is not bound")
+                                   !arrives(way)       ? ", whose port is not bound"
+                                   : cut == ways.end() ? " instead"
+                                                       : ", and kiln cannot see whether it answers")
                      : fmt::format("packets for {} are dropped, because {}", target, way.why),
         .port = worked.front().routes.front()->port};
   };

@@ -58,6 +58,8 @@ class Comparison {
   const Row* next_port(const Row& old, const Guest& guest) const;
   /// False if the way is dead, or ends at a port without a guest. It may be of either version.
   bool arrives(const Way& way) const;
+  /// True for a next hop outside OVN to which the router, of either version, has sent nothing so far.
+  bool is_untried(const Row& router, const Ip& hop, const Neighbour& neighbour);
   /// The first guest in `network` that the one router reaches and the other does not. If there is none,
   /// other hosts in that network count as `others` says.
   enum class Others : unsigned char { ignored, need_any_way, need_same_next_hop };

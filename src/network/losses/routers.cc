@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <iterator>
 #include <optional>
 #include <set>
@@ -89,6 +90,17 @@ std::vector<Prefix> sources_of(const Row& rule) {
   return sources;
 }
 
+/// True if a policy takes only the packets for certain networks.
+bool names_destination(const Row& rule) {
+  if (rule.kind != &catalog::router_policy()) return false;
+  const match::Parsed parsed = match::parse(rule.text("match"));
+  return parsed.expression &&
+         std::ranges::any_of(match::leaves(*parsed.expression), [](const match::Leaf& leaf) {
+           return (leaf.field == "ip4.dst" || leaf.field == "ip6.dst") && !leaf.negated &&
+                  leaf.op == match::Operator::equal;
+         });
+}
+
 class RouterLosses {
  public:
   RouterLosses(Comparison& comparison, const Row& old)
@@ -100,13 +112,30 @@ class RouterLosses {
     if (to_.found.all.size() > known) return;
     for (const Link& link : to_.before.model.links_of(old_))
       if (link.is_enabled() && !dead_ports_.contains(link.router_port)) check_link(link);
-    if (to_.found.all.size() > known || now_ == nullptr) return;
+    if (to_.found.all.size() > known || now_ == nullptr || !carries_traffic()) return;
     check_routes();
     check_diversions();
     if (dead_ports_.empty()) check_source_nat();
   }
 
  private:
+  /// False if the router has no guests, outside or translations of its own, and joins no other routers.
+  bool carries_traffic() const {
+    const Model& model = to_.before.model;
+    std::ptrdiff_t neighbours = std::ranges::count_if(model.children(old_, catalog::logical_router_port()),
+                                                      [](const Row& port) { return !peer_of(port).empty(); });
+    for (const Link& link : model.links_of(old_)) {
+      const auto leads_outside = [](const Row& port) {
+        return !is_host_port(port) && port.text("type") != "router";
+      };
+      if (to_.has_guest(*link.on) ||
+          std::ranges::any_of(model.children(*link.on, catalog::logical_switch_port()), leads_outside))
+        return true;
+      neighbours += std::ssize(model.links_of(*link.on)) - 1;
+    }
+    return neighbours > 1 || !model.nat_of(old_).empty() || !model.load_balancers_of(old_).empty();
+  }
+
   std::optional<Gateway> next_gateway(const Gateway& gateway) const {
     if (now_ == nullptr || !now_->flag("enabled")) return std::nullopt;
     std::vector<Gateway> all = gateways_of(to_.after.model, *now_);
@@ -250,12 +279,20 @@ class RouterLosses {
     }
   }
 
-  /// The first next hop of a policy or route if none of them takes packets.
-  std::optional<Ip> dead_hop_of(Ways& ways, const Row& rule) const {
-    const std::vector<std::pair<const Row*, Ip>> hops = ways.next_hops(rule);
-    for (const auto& [port, hop] : hops)
-      if (to_.arrives({.end = ways.beyond(*port, hop)})) return std::nullopt;
-    return hops.empty() ? std::nullopt : std::optional(hops.front().second);
+  /// Why no next hop of a policy or route is known to take its packets, or "".
+  std::string why_diverted(Ways& ways, const Row& rule) const {
+    std::string why;
+    for (const auto& [port, hop] : ways.next_hops(rule)) {
+      const Neighbour next = ways.beyond(*port, hop);
+      const bool has_bfd = rule.is_set(rule.kind == &catalog::router_policy() ? "bfd-sessions" : "bfd");
+      if (!to_.arrives({.end = next}))
+        why = "no bound port has " + hop.text();
+      else if (to_.is_untried(old_, hop, next) && !has_bfd && !names_destination(rule))
+        why = "kiln cannot see whether " + hop.text() + " answers";
+      else
+        return "";
+    }
+    return why;
   }
 
   /// Policies and routes by source take packets away from the routes that check_routes() follows.
@@ -270,11 +307,10 @@ class RouterLosses {
           return !to_.guests_in(to_.region_of(old_), one).empty();
         };
         const Row* old = to_.before.model.find(*kind, rule.uuid);
-        if (const std::optional<Ip> hop = dead_hop_of(to_.new_ways, rule);
-            hop && (old != nullptr ? !dead_hop_of(to_.old_ways, *old)
-                                   : sources.empty() || std::ranges::any_of(sources, has_guests)))
-          to_.lose(subject_, "its next hop for the packets of " + rule.subject(),
-                   "no bound port has " + hop->text());
+        if (const std::string why = why_diverted(to_.new_ways, rule);
+            !why.empty() && (old != nullptr ? why_diverted(to_.old_ways, *old).empty()
+                                            : sources.empty() || std::ranges::any_of(sources, has_guests)))
+          to_.lose(subject_, "its next hop for the packets of " + rule.subject(), why);
       }
   }
 
