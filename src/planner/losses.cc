@@ -13,6 +13,7 @@
 #include "network/losses/losses.h"
 #include "resources/daemon_status.h"
 #include "resources/ids.h"
+#include "resources/nb/global_options.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/shared_list.h"
@@ -181,7 +182,8 @@ std::vector<ResourceId> changes_of_rows(const Plan& plan, const std::vector<cons
 HeldChanges all_row_changes(const Plan& plan, const std::string& why) {
   HeldChanges held;
   for (const Change& change : plan.changes)
-    if (change.verb != Verb::defer && catalog::find_row_kind(change.id.kind) != nullptr)
+    if (change.verb != Verb::defer && (catalog::find_row_kind(change.id.kind) != nullptr ||
+                                       change.id.kind == resources::kGlobalOptionsKind))
       held.emplace(change.id, Hindrance(Reason::harmful, why));
   return held;
 }

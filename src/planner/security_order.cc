@@ -21,6 +21,7 @@
 #include "model/state.h"
 #include "planner/graph.h"
 #include "planner/order.h"
+#include "resources/nb/global_options.h"
 
 namespace kiln::planner {
 namespace {
@@ -31,8 +32,10 @@ bool is_acl(const ResourceId& id) {
   return id.kind == catalog::acl().name || id.kind == catalog::switch_acl().name;
 }
 
+/// The global options decide what happens to a packet that no ACL matches.
 bool is_filter(const ResourceId& id) {
-  return is_acl(id) || id.kind == catalog::port_group().name || id.kind == catalog::address_set().name;
+  return is_acl(id) || id.kind == catalog::port_group().name || id.kind == catalog::address_set().name ||
+         id.kind == resources::kGlobalOptionsKind;
 }
 
 bool creates_port(const Change& change) {

@@ -16,7 +16,7 @@
 
 namespace kiln::planner {
 
-/// True if an ACL, a port group or an address set changes.
+/// True if an ACL, a port group, an address set or a global option changes.
 bool changes_filters(const std::vector<Change>& changes);
 
 /// Steps of rows, each list in an order that respects their needs.

@@ -201,6 +201,16 @@ TOML
   ovn-nbctl set NB_Global . options:default_acl_drop=true
   run -0 kiln plan -v
   [[ $output != *no-resolver* ]]
+  ovn-nbctl remove NB_Global . options default_acl_drop
+  sed -i '1a global.options.default_acl_drop = "true"' "$file"
+  run -0 apply
+  run -0 ovn-nbctl acl-list web
+  [ "$output" = "" ]
+  sed -i /default_acl_drop/d "$file"
+  run -0 apply
+  shows "1 step done"
+  run -0 ovn-nbctl acl-list web
+  shows "udp.dst == 53"
 }
 
 # received FROM TO: how many of 200 large packets arrive.

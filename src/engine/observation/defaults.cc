@@ -15,11 +15,11 @@
 #include "health/networks.h"
 #include "model/run_record.h"
 #include "network/filters.h"
-#include "network/model.h"
 #include "ovsdb/value.h"
 #include "planner/planner.h"
 #include "resources/context.h"
 #include "resources/ids.h"
+#include "resources/nb/global_options.h"
 #include "resources/nb/rows.h"
 #include "resources/placement.h"
 #include "resources/resources.h"
@@ -59,8 +59,9 @@ std::vector<DefaultSetting> unfit_defaults(const RunInput& desired, const Facts&
   const resources::Context context(desired, placement, facts);
   const std::optional<bool> has_options = has_dns_options(context);
   if (has_options == false && desired.packages.ovn.empty()) config::warn_about_old_dns(desired, "", diags);
-  // With this option, the first ACL of a switch would close it.
-  const bool drops_by_default = drops_or_will_by_default(resources::live_model(context));
+  // With this option, the first ACL of a switch would close it. It changes in one transaction with the ACLs.
+  const bool drops_by_default =
+      resources::global_option_after_apply(context, network::kDefaultDropOption) == "true";
   std::vector<DefaultSetting> unfit;
   for (DefaultSetting setting : desired.default_settings) {
     setting.needs_dns_options = setting.needs_dns_options && has_options != true;

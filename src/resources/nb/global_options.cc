@@ -19,6 +19,7 @@
 #include "model/row.h"
 #include "model/spec.h"
 #include "model/state.h"
+#include "network/model.h"
 #include "ovsdb/operation.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
@@ -119,6 +120,13 @@ TextMap managed_global_options(const ovsdb::Row& global, const std::string& clus
   for (const std::string& name : split(recorded_option_list(global, cluster), ' '))
     if (const auto value = column(global, "options").at(name)) options.emplace(name, *value);
   return options;
+}
+
+std::string global_option_after_apply(const Context& context, const std::string& name) {
+  if (const TextMap& wanted = context.desired.global.options; wanted.contains(name)) return wanted.at(name);
+  const TextMap own =
+      managed_global_options(global_settings_row(context.facts), context.desired.cluster.name);
+  return own.contains(name) ? "" : live_model(context).global_option(name);
 }
 
 ovsdb::Mutate change_global_options(const ovsdb::Row& global, const std::string& cluster,

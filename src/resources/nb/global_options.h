@@ -25,6 +25,9 @@ RowsLook global_settings_look();
 /// The options in the row of NB_Global that this deployment has written.
 TextMap managed_global_options(const ovsdb::Row& global, const std::string& cluster);
 
+/// The value that an option has once the configuration is applied, or "".
+std::string global_option_after_apply(const Context& context, const std::string& name);
+
 /// Changes this deployment's options in the row of NB_Global to `wanted`.
 ovsdb::Mutate change_global_options(const ovsdb::Row& global, const std::string& cluster,
                                     const TextMap& wanted);
