@@ -62,20 +62,25 @@ std::string pad(std::string_view text, std::size_t width) {
 std::vector<std::string> wrap(std::string_view text, std::size_t width) {
   width = std::max<std::size_t>(width, 8);
   std::vector<std::string> lines(1);
+  std::size_t used = 0;  // of the last line
   while (!text.empty()) {
     const std::size_t end = std::min(text.find(' '), text.size());
     std::string_view word = text.substr(0, end);
     text.remove_prefix(std::min(end + 1, text.size()));
     if (word.empty()) continue;
-    if (!lines.back().empty() && width_of(lines.back()) + 1 + width_of(word) > width) lines.emplace_back();
+    std::size_t left = width_of(word);
+    if (!lines.back().empty() && used + 1 + left > width) lines.emplace_back();
+    used = lines.back().empty() ? 0 : used + 1;
     if (!lines.back().empty()) lines.back() += ' ';
-    while (width_of(word) > width) {
+    while (left > width) {
       const std::string_view part = head(word, width);
       lines.back() += part;
       lines.emplace_back();
       word.remove_prefix(part.size());
+      left -= width_of(part);
     }
     lines.back() += word;
+    used += left;
   }
   return lines;
 }

@@ -73,6 +73,14 @@ std::vector<std::string> in_every_format(const Plan& plan, const PlanOptions& op
           plan_html(plan, answers, Desired(), nullptr, "now", options)};
 }
 
+TEST(PlanDocument, lists_equal_losses_as_a_range) {
+  Plan plan = samples::drift();
+  for (int number = 1; number <= 500; ++number)
+    plan.losses.push_back({.subject = "a/vm" + std::to_string(number), .loses = "LOST", .cause = "CAUSE"});
+  for (const std::string& text : in_every_format(plan))
+    EXPECT_TRUE(text.contains("a/vm1..a/vm500: each loses LOST")) << text;
+}
+
 TEST(PlanDocument, has_every_section_in_every_format) {
   const FullPlan full;
   for (const Section& section :

@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "model/plan_summary.h"
 #include "render/line.h"
+#include "render/name_ranges.h"
 #include "render/plan/host_rows.h"
 #include "render/plan_text_parts.h"
 
@@ -83,8 +84,8 @@ Section losses_section(const std::vector<Loss>& losses, std::size_t most_names) 
     ListItem& item = list.items.emplace_back(ListItem{
         .label = "! ",
         .text =
-            one_line(few_names(subjects, most_names) + (subjects.size() == 1 ? " loses " : ": each loses ") +
-                     loss->loses + ": " + loss->cause),
+            one_line(name_ranges(subjects, most_names) +
+                     (subjects.size() == 1 ? " loses " : ": each loses ") + loss->loses + ": " + loss->cause),
         .tone = Tone::bad});
     if (loss->status == Loss::Status::accepted) item.text += " (accepted)";
     if (loss->status == Loss::Status::deferred) item.text += " (avoided: the change is deferred)";
