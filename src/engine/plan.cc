@@ -105,23 +105,29 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
   if (!desired.options.scope.renewals) planned.diags = std::move(of_addresses);
   resources::Placement placement;
   std::optional<resources::Context> context;
-  const auto find = [&] {
+  const auto new_context = [&]() -> const resources::Context& {
     std::vector<std::string> unplaced;  // the plan has them
     placement = resources::place(planned.desired, planned.facts, unplaced);
-    return planner::findings_of(context.emplace(planned.desired, placement, planned.facts));
+    return context.emplace(planned.desired, placement, planned.facts);
   };
   const std::launch launch = launch_of_checks(planned.desired);
   auto checks = std::async(launch, [&] {
     health::check_against_hosts(planned.desired, planned.facts, planned.diags);
-    return find();
+    return planner::findings_of(new_context());
   });
   // A file that does not fit the hosts is planned all the same, for whoever wants to see; it is not applied.
   KILN_TRY_ASSIGN(planned.plan,
                   source ? source(planned.desired)
                          : planner::make_plan_without_id(planned.desired, planned.facts, seams.random));
   planner::Findings findings = checks.get();
-  if (observe_bindings_if_needed(planned, seams, limits)) findings = find();
-  std::optional<health::PlannedRows> rows(std::in_place, *context, planned.plan);
+  const bool has_new_facts = observe_bindings_if_needed(planned, seams, limits);
+  std::optional<health::PlannedRows> rows(std::in_place, has_new_facts ? new_context() : *context,
+                                          planned.plan);
+  if (has_new_facts) {
+    auto rules = std::async(launch, [&] { rows->run_own_rules(); });
+    findings = planner::findings_of(*context);
+    rules.get();
+  }
   planner::PlanLosses found = planner::losses_of(planned.plan, *context, *rows);
   if (source) judge_saved_plan(planned.plan, *context, found);
   if (!source && !found.harmful.empty()) KILN_TRY(defer_harm(planned, *context, rows, found, seams.random));

@@ -203,7 +203,13 @@ const network::Report& live_report(const resources::Context& context) {
 
 PlannedRows::PlannedRows(const resources::Context& context, const Plan& plan) : context_(context) {
   rows::Overlay rows = resources::northbound_rows(context.facts);
-  if (apply_to(rows, plan)) model_.emplace(std::move(rows), &context.desired);
+  if (!apply_to(rows, plan)) return;
+  model_.emplace(std::move(rows), &context.desired);
+  environment_ = planned_environment(context);
+}
+
+void PlannedRows::run_own_rules() const {
+  if (model_ && !report_) report_.emplace(run_rules(context_, *model_, environment_));
 }
 
 const network::Model& PlannedRows::model() const {
@@ -211,9 +217,8 @@ const network::Model& PlannedRows::model() const {
 }
 
 const network::Report& PlannedRows::report() const {
-  if (!model_) return live_report(context_);
-  if (!report_) report_.emplace(run_rules(context_, *model_, environment_ = planned_environment(context_)));
-  return *report_;
+  run_own_rules();
+  return report_ ? *report_ : live_report(context_);
 }
 
 bool may_be_confirmed(std::string_view slug) {

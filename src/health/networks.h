@@ -41,11 +41,13 @@ class PlannedRows {
   const network::Model& model() const;
   /// The rules run on first use.
   const network::Report& report() const;
+  /// Does the work of report() ahead. Another thread may use the context meanwhile.
+  void run_own_rules() const;
 
  private:
   const resources::Context& context_;
   std::optional<network::Model> model_;  ///< nothing if the plan writes no rows
-  mutable network::Environment environment_;
+  network::Environment environment_;
   mutable std::optional<network::Report> report_;
 };
 

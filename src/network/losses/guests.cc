@@ -440,6 +440,10 @@ void add_name_losses(Comparison& comparison) {
       std::ranges::copy(addresses_in_option(set->entry("records", name)), std::back_inserter(addresses));
     return addresses;
   };
+  const auto keeps_records = [](const Row& old, const Row& now) {
+    return now.columns == old.columns ||
+           std::ranges::includes(now.value("records").pairs(), old.value("records").pairs());
+  };
   const Model& model = comparison.before.model;
   for (const Row& on : model.all(catalog::logical_switch()))
     for (const Row* set : model.references(on, "dns-records")) {
@@ -447,10 +451,7 @@ void add_name_losses(Comparison& comparison) {
       const Row* const next = comparison.later(on);
       const bool is_attached =
           same != nullptr && next != nullptr && next->value("dns-records") == on.value("dns-records");
-      if ((is_attached &&
-           std::ranges::includes(same->value("records").pairs(), set->value("records").pairs())) ||
-          !comparison.has_guest(on))
-        continue;
+      if ((is_attached && keeps_records(*set, *same)) || !comparison.has_guest(on)) continue;
       for (const auto& [name, value] : set->map("records"))
         for (const Prefix& address : addresses_in_option(value))
           for (const auto& [ip, old] : model.ports_in(Prefix::of(address.address))) {
