@@ -32,9 +32,11 @@ vip() { echo "load-balancers.l = { router = \"r\", vips = { \"$1:80\" = \"web/we
 @test "the plan warns about a floating IP, forward or VIP with an address of the other switch" {
   for use in floating_ip forward vip; do
     for address in 203.0.113.{50..53}; do
+      slug=duplicate-ip
+      [[ $use == floating_ip && $address != *.52 ]] || slug=vip-hides-address
       with "$("$use" "$address")"
       run -0 kiln plan
-      shows "warning: *$address on physical network ?public?"
+      shows "warning: *$address on physical network ?public? ?$slug"
     done
     with "$("$use" 203.0.113.54)"
     run -0 kiln plan
