@@ -2,6 +2,9 @@
 
 #include <openssl/evp.h>
 
+#include <algorithm>
+#include <cctype>
+
 #include "base/assert.h"
 
 namespace kiln {
@@ -21,6 +24,13 @@ std::string quote(std::string_view word) {
       quoted += c;
   }
   return quoted + '\'';
+}
+
+std::string quote_if_needed(std::string_view word) {
+  const auto is_plain = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("/.:_-").contains(c);
+  };
+  return !word.empty() && std::ranges::all_of(word, is_plain) ? std::string(word) : quote(word);
 }
 
 std::string quote_words(std::initializer_list<std::string_view> words) {

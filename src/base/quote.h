@@ -10,6 +10,8 @@ namespace kiln {
 /// One word for a POSIX shell (IEEE 1003.1, 2.2.2), whatever is in it but NUL, which no argument can hold.
 /// All quoting of kiln is here.
 std::string quote(std::string_view word);
+/// The same for a command that people read: a plain word stays as it is.
+std::string quote_if_needed(std::string_view word);
 /// What follows the name of a command: a blank and the quoted word for each.
 std::string quote_words(std::initializer_list<std::string_view> words);
 std::string quote_words(const std::vector<std::string>& words);

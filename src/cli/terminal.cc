@@ -222,7 +222,7 @@ std::string command_that_allows(const engine::Refusal& refusal, const Arguments&
   return fmt::format("\nto {}: kiln {}{}{} {}",
                      refusal.losses.empty() ? "allow these deletions" : "accept that",
                      arguments.command == "reboot" ? "reboot" : "apply", options, target_options(arguments),
-                     arguments.file.contains(' ') ? quote(arguments.file) : arguments.file);
+                     quote_if_needed(arguments.file));
 }
 
 }  // namespace

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <cstddef>
 
 #include "base/quote.h"
@@ -45,12 +44,8 @@ std::string options_to_accept(std::vector<std::string> subjects) {
   subjects.erase(std::ranges::unique(subjects).begin(), subjects.end());
   if (subjects.size() > kMostListed) subjects = {"*"};
   std::string options;
-  const auto is_plain = [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("/.:_-").contains(c);
-  };
   for (const std::string& subject : subjects)
-    options += (subject.starts_with('-') ? " --allow-loss=" : " --allow-loss ") +
-               (std::ranges::all_of(subject, is_plain) ? subject : quote(subject));
+    options += (subject.starts_with('-') ? " --allow-loss=" : " --allow-loss ") + quote_if_needed(subject);
   return options;
 }
 

@@ -41,6 +41,12 @@ const std::vector<std::string> kHostile = {"",         " ",           "a b",    
                                            "'\n'$(x)", "' ; id '",    "'\"'\"'",  "$'x'",
                                            "a\\"};
 
+TEST(Quote, leaves_only_plain_words_as_they_are) {
+  EXPECT_EQ(quote_if_needed("sites/a-1/kiln.toml"), "sites/a-1/kiln.toml");
+  for (const char* word : {"", "a b", "a$b", "a;b", "a'b", "a/*"})
+    EXPECT_EQ(quote_if_needed(word), quote(word));
+}
+
 TEST(Quote, gives_a_shell_the_same_word_alone) {
   for (const std::string& word : kHostile) {
     const auto ended = run_process({"/bin/sh", "-c", "printf %s " + quote(word)}, "", kLong);
