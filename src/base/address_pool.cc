@@ -7,6 +7,14 @@
 
 namespace kiln {
 
+std::optional<IpRange> IpRange::parse(const std::string& word) {
+  const std::size_t dots = word.find("..");
+  const std::optional<Ip> first = Ip::parse(word.substr(0, dots));
+  const std::optional<Ip> last = dots == std::string::npos ? first : Ip::parse(word.substr(dots + 2));
+  if (!first || !last) return std::nullopt;
+  return IpRange{*first, *last};
+}
+
 IpRange IpRange::hosts_of(const Prefix& network) {
   const bool v6 = network.address.v6;
   const int host_bits = network.address.width() - network.length;

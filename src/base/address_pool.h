@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "base/ip.h"
@@ -16,6 +17,8 @@ struct IpRange {
   /// The addresses of a network that hosts can have: all but the first and, in IPv4, the broadcast address.
   /// Networks of one or two addresses use all of them (RFC 3021, RFC 6164).
   static IpRange hosts_of(const Prefix& network);
+  /// Reads "FIRST..LAST" or one address, as in `exclude_ips` of a switch.
+  static std::optional<IpRange> parse(const std::string& word);
   bool contains(const Ip& ip) const { return first <= ip && ip <= last; }
 };
 

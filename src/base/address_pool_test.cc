@@ -29,6 +29,16 @@ TEST(AddressPool, LeavesOutTheNetworkAndBroadcastAddresses) {
   EXPECT_EQ(text_or_none(pool.highest_free(hosts_in("fd00::/120"))), "fd00::ff");
 }
 
+TEST(IpRange, ReadsARangeOrOneAddress) {
+  const auto text = [](const std::string& word) {
+    const std::optional<IpRange> range = IpRange::parse(word);
+    return range ? range->first.text() + ' ' + range->last.text() : "";
+  };
+  EXPECT_EQ(text("10.0.0.5..10.0.0.9"), "10.0.0.5 10.0.0.9");
+  EXPECT_EQ(text("10.0.0.2"), "10.0.0.2 10.0.0.2");
+  for (const char* bad : {"", "10.0.0.5..", "..10.0.0.9", "x"}) EXPECT_EQ(text(bad), "") << bad;
+}
+
 TEST(AddressPool, KeepsTheIpVersionsApart) {
   AddressPool pool;
   EXPECT_TRUE(pool.reserve({false, 7}));

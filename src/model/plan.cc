@@ -30,6 +30,11 @@ std::string_view to_string(Origin origin) {
   return "unknown";
 }
 
+const Change* Plan::find_change(const ResourceId& resource) const {
+  const auto found = std::ranges::lower_bound(changes, resource, {}, &Change::id);
+  return found != changes.end() && found->id == resource ? &*found : nullptr;
+}
+
 std::size_t Plan::deferred() const {
   return static_cast<std::size_t>(std::ranges::count(changes, Verb::defer, &Change::verb));
 }

@@ -117,6 +117,8 @@ struct Plan {
   bool well() const { return empty() && troubles.empty(); }
   /// Changes that cannot be made now because something is unknown or refused.
   std::size_t deferred() const;
+  /// The change of a resource, or null.
+  const Change* find_change(const ResourceId& resource) const;
 };
 
 }  // namespace kiln

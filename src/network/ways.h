@@ -48,6 +48,7 @@ class Ways {
  public:
   explicit Ways(const Model& model) : model_(model) {}
 
+  const Model& model() const { return model_; }
   const RoutingTable& table(const Row& router);
   /// The switch of a router port, or null.
   const Link* link_of(const Row& router_port);

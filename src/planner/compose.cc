@@ -1,6 +1,6 @@
-#include <set>
-
 #include "planner/compose.h"
+
+#include <set>
 
 #include "planner/batch.h"
 #include "planner/defer.h"

@@ -36,8 +36,8 @@ const char* stopping_verb(const Change& change, const Desired& desired) {
 
 /// The plan's change of a resource, or null if it has none or defers it.
 const Change* change_made_to(const Plan& plan, const ResourceId& id) {
-  const auto change = std::ranges::lower_bound(plan.changes, id, {}, &Change::id);
-  return change == plan.changes.end() || change->id != id || change->verb == Verb::defer ? nullptr : &*change;
+  const Change* const change = plan.find_change(id);
+  return change != nullptr && change->verb != Verb::defer ? change : nullptr;
 }
 
 /// Who is plugged into the live ports.
@@ -177,6 +177,23 @@ std::vector<ResourceId> changes_of_rows(const Plan& plan, const std::vector<cons
   return ids;
 }
 
+/// A harm that the deferral of single changes does not avoid, or "".
+std::string why_all_rows_wait(const Plan& plan, const resources::Context& context, const PlanLosses& found) {
+  // Other rows name a router port, so its rename cannot wait alone.
+  for (const auto& [id, hindrance] : found.harmful)
+    if (id.kind == catalog::logical_router_port().name && change_made_to(plan, id)->touches("name"))
+      return hindrance.why;
+  if (found.losses.empty()) return "";
+  for (const Uuid& port : resources::protected_ports(context)) {
+    const std::string subject =
+        resources::live_model(context).find(catalog::logical_switch_port(), port)->label();
+    if (const auto loss = std::ranges::find(found.losses, subject, &Loss::subject);
+        loss != found.losses.end())
+      return "the protected port " + loss->text();
+  }
+  return "";
+}
+
 }  // namespace
 
 HeldChanges all_row_changes(const Plan& plan, const std::string& why) {
@@ -216,17 +233,8 @@ PlanLosses losses_of(const Plan& plan, const resources::Context& context, const 
     for (const ResourceId& id : changes_of_rows(plan, harm.rows, harm.node))
       result.harmful.emplace(id, Hindrance(Reason::harmful, harm.why + advice));
   }
-  // Other rows name a router port, so its rename cannot wait alone.
-  for (const auto& [id, hindrance] : HeldChanges(result.harmful))
-    if (id.kind == catalog::logical_router_port().name && change_made_to(plan, id)->touches("name"))
-      result.harmful.merge(all_row_changes(plan, hindrance.why));
-  for (const Uuid& port : result.losses.empty() ? std::vector<Uuid>() : resources::protected_ports(context)) {
-    const std::string subject =
-        resources::live_model(context).find(catalog::logical_switch_port(), port)->label();
-    if (const auto loss = std::ranges::find(result.losses, subject, &Loss::subject);
-        loss != result.losses.end())
-      result.harmful.merge(all_row_changes(plan, "the protected port " + loss->text()));
-  }
+  if (const std::string why = why_all_rows_wait(plan, context, result); !why.empty())
+    result.harmful.merge(all_row_changes(plan, why));
   for (const network::GatewayMove& move : found.moves)
     for (const ResourceId& id : changes_of_rows(plan, move.rows)) result.moves.emplace(id, move.to);
   return result;

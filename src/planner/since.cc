@@ -5,11 +5,6 @@
 namespace kiln::planner {
 namespace {
 
-const Change* find_change(const Plan& plan, const ResourceId& id) {
-  const auto found = std::ranges::lower_bound(plan.changes, id, {}, &Change::id);
-  return found != plan.changes.end() && found->id == id ? &*found : nullptr;
-}
-
 Origin origin_of(const Change& now, const Change* then) {
   if (!then || then->verb == Verb::defer) return Origin::commits;
   const auto asked_then = [&](const AttributeChange& attribute) {
@@ -26,12 +21,12 @@ void add_origins(Plan& plan, const Plan& earlier) {
   plan.since = earlier.revision;
   for (const Change& change : plan.changes)
     if (change.verb != Verb::defer)
-      plan.change_origins[change.id] = origin_of(change, find_change(earlier, change.id));
+      plan.change_origins[change.id] = origin_of(change, earlier.find_change(change.id));
   for (const Step& step : plan.steps)
     for (const ResourceId& id : step.resources) {
-      const Change* change = find_change(plan, id);
+      const Change* change = plan.find_change(id);
       if (!change) continue;
-      const Origin origin = origin_of(*change, find_change(earlier, id));
+      const Origin origin = origin_of(*change, earlier.find_change(id));
       if (plan.origins.try_emplace(step.id, origin).first->second != origin)
         plan.origins[step.id] = Origin::both;
     }

@@ -107,8 +107,7 @@ std::set<ResourceId> outdated_rows(const Plan& plan, const RunInput& desired, co
   const Result<Plan> then = planner::make_plan_without_id(earlier, facts, random);
   std::set<ResourceId> rows;
   for (const Change& change : plan.changes)
-    if (then && catalog::find_row_kind(change.id.kind) != nullptr &&
-        !std::ranges::binary_search(then->changes, change.id, {}, &Change::id))
+    if (then && catalog::find_row_kind(change.id.kind) != nullptr && then->find_change(change.id) == nullptr)
       rows.insert(change.id);
   return rows;
 }

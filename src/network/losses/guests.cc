@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/address_pool.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "network/host_settings.h"
@@ -33,11 +34,9 @@ std::string to_keep(const char* key, const std::string& value, const Row& now) {
 
 /// `ranges` is such as "10.0.0.2 10.0.0.5..10.0.0.9".
 bool is_in_ranges(const Ip& ip, const std::string& ranges) {
-  return std::ranges::any_of(words_of(ranges), [&](const std::string& range) {
-    const std::size_t dots = range.find("..");
-    const std::optional<Ip> first = Ip::parse(range.substr(0, dots));
-    return first && first <= ip &&
-           ip <= (dots == std::string::npos ? first : Ip::parse(range.substr(dots + 2)));
+  return std::ranges::any_of(words_of(ranges), [&](const std::string& word) {
+    const std::optional<IpRange> range = IpRange::parse(word);
+    return range && range->contains(ip);
   });
 }
 

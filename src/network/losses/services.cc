@@ -25,9 +25,8 @@ bool fails_health_check(const Model& model, const Translation& vip, const Servic
 }
 
 bool has_target(const Comparison& comparison, Ways& ways, const Row& holder, const Translation& translation) {
-  const Model& model = &ways == &comparison.old_ways ? comparison.before.model : comparison.after.model;
   return std::ranges::any_of(translation.inner, [&](const ServiceAddress& inner) {
-    return !fails_health_check(model, translation, inner) &&
+    return !fails_health_check(ways.model(), translation, inner) &&
            std::ranges::any_of(ways.from(holder, inner.ip), [&](const Way& way) {
              // A default route does not lead to a port that is yet to be created.
              const bool is_missing =

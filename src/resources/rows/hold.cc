@@ -1,13 +1,13 @@
-#include <set>
-
-#include "resources/ovs/rows.h"
-#include "resources/ovs/unwanted_workload.h"
 #include "resources/rows/hold.h"
+
+#include <set>
 
 #include "catalog/catalog.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/plugged.h"
+#include "resources/ovs/rows.h"
+#include "resources/ovs/unwanted_workload.h"
 #include "resources/rows/owned.h"
 #include "rows/owner.h"
 

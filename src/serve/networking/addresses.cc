@@ -25,10 +25,8 @@ std::vector<IpRange> excluded_by_ovirt(const Call& call, const Object& network, 
   const Ip first = IpRange::hosts_of(prefix_in(subnet, "cidr")).first;
   std::vector<IpRange> ranges{{first, first}};
   for (const std::string& word : exclude_ips_of(call.draft.store(), network)) {
-    const std::size_t dots = word.find("..");
-    const std::optional<Ip> from = Ip::parse(word.substr(0, dots));
-    const std::optional<Ip> to = dots == std::string::npos ? from : Ip::parse(word.substr(dots + 2));
-    if (from && to && from->v6 == first.v6 && to->v6 == first.v6) ranges.push_back({*from, *to});
+    const std::optional<IpRange> range = IpRange::parse(word);
+    if (range && range->first.v6 == first.v6 && range->last.v6 == first.v6) ranges.push_back(*range);
   }
   std::ranges::sort(ranges, {}, &IpRange::first);
   return ranges;
