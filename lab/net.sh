@@ -57,12 +57,14 @@ link add $n-underlay type veth peer name eth1 netns $id-$n address $(mac "$i" 1)
 link set $n-mgmt up
 link set $n-underlay up
 EOF
-  [ ! -e "$dir/nodes/$n/wires" ] || while read -r card bridge; do
-    ip -n "$id" link add "$bridge" up type bridge mcast_snooping 0 2> /dev/null || true # the other end's
-    ip -n "$id" link delete "$n-$card" 2> /dev/null || true                             # of the boot before
-    ip -n "$id" link add "$n-$card" up master "$bridge" type veth peer name "$card" netns "$id-$n" address "$(mac "$i" "${card#eth}")"
-  done < "$dir/nodes/$n/wires"
+  [ ! -e "$dir/nodes/$n/wires" ] || while read -r card bridge; do net_wire "$n" "$card" "$bridge"; done < "$dir/nodes/$n/wires"
   net_attach "$n"
+}
+
+net_wire() { # NODE CARD BRIDGE
+  ip -n "$id" link add "$3" up type bridge mcast_snooping 0 2> /dev/null || true # the other end's
+  ip -n "$id" link delete "$1-$2" 2> /dev/null || true                           # of the boot before
+  ip -n "$id" link add "$1-$2" up master "$3" type veth peer name "$2" netns "$id-$1" address "$(mac "${1#n}" "${2#eth}")"
 }
 
 # The namespace is made first and goes last: without it there is nothing.

@@ -1,0 +1,66 @@
+"""Faults that are present when an operation starts. Each returns a Fault, or None if the deployment has no place for it."""
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from .site import SWITCH
+
+
+@dataclass
+class Fault:
+    text: str
+    heal: Callable
+    unreached: frozenset = frozenset()
+    is_repaired_by_apply: bool = False
+
+
+def without_carrier(site, node, role):
+    site.switch("set", f"{node}-{SWITCH}", "down")
+    return Fault(f"{role} {node} has no carrier", lambda: site.switch("set", f"{node}-{SWITCH}", "up"))
+
+
+def standby_without_carrier(site, deployment, chance):
+    return without_carrier(site, standby_of(deployment), "the other gateway")
+
+
+def active_without_carrier(site, deployment, chance):
+    return without_carrier(site, active_of(deployment), "the active gateway")
+
+
+def standby_behind_dead_port(site, deployment, chance):
+    port = f"{standby_of(deployment)}-{SWITCH}"
+    site.switch("set", port, "nomaster")
+    return Fault(f"the switch port {port} passes nothing", lambda: site.switch("set", port, "master", SWITCH))
+
+
+def stopped(site, node, unit):
+    site.on(node, f"systemctl stop {unit}")
+    return Fault(f"{unit} on {node} is stopped", lambda: None, is_repaired_by_apply=True)
+
+
+def standby_without_controller(site, deployment, chance):
+    node = standby_of(deployment)
+    return stopped(site, node, "ovn-controller") if deployment.nodes[node].state == "present" else None
+
+
+def member_stopped(site, deployment, chance):
+    return stopped(site, chance.choice(deployment.names(central=True)), chance.choice(["ovn-ovsdb-server-nb", "ovn-ovsdb-server-sb"]))
+
+
+def host_cut_off(site, deployment, chance):
+    """The switch to the outside stays connected, so this is never a gateway."""
+    node = chance.choice([name for name in deployment.names() if name not in deployment.gateways])
+    site.lab("cut", node)
+    return Fault(f"{node} is cut off", lambda: site.lab("heal", node), frozenset({node}))
+
+
+def active_of(deployment):
+    return next((name for name in deployment.gateways if deployment.nodes[name].state == "present"), deployment.gateways[0])
+
+
+def standby_of(deployment):
+    return next(name for name in deployment.gateways if name != active_of(deployment))
+
+
+FAULTS = {fault.__name__.replace("_", "-"): fault for fault in (
+    standby_without_carrier, standby_behind_dead_port, standby_without_controller, active_without_carrier, member_stopped,
+    host_cut_off)}
