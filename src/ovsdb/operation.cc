@@ -13,6 +13,17 @@ bool needs_row(const Mutate& mutate) {
                              [](const Mutation& mutation) { return mutation.mutator != "delete"; });
 }
 
+/// True if both test the same key of a map, and nothing else.
+bool are_alternatives(const Mutate& one, const Operation& operation) {
+  const auto key_of = [](const Mutate& mutate) {
+    return mutate.where.size() == 1 && mutate.where.front().value.pairs().size() == 1
+               ? std::optional(mutate.where.front().value.pairs().begin()->first)
+               : std::nullopt;
+  };
+  const auto* other = std::get_if<Mutate>(&operation);
+  return other != nullptr && other->table == one.table && key_of(one) && key_of(one) == key_of(*other);
+}
+
 bool contains(const Value& value, const std::pair<const Atom, Atom>& pair) {
   const auto found = value.pairs().find(pair.first);
   return found != value.pairs().end() && found->second == pair.second;
@@ -107,8 +118,12 @@ std::string place_of(std::size_t index, const Transaction& transaction) {
 std::string missed_row(const Transaction& transaction, const std::vector<OperationResult>& results) {
   for (std::size_t at = 0; at < std::min(transaction.size(), results.size()); ++at) {
     const auto* mutate = std::get_if<Mutate>(&transaction[at]);
-    const bool misses = std::holds_alternative<Update>(transaction[at]) || (mutate && needs_row(*mutate));
-    if (misses && results[at].count == 0) return place_of(at, transaction);
+    bool misses = results[at].count == 0 &&
+                  (std::holds_alternative<Update>(transaction[at]) || (mutate && needs_row(*mutate)));
+    for (std::size_t other = 0; misses && mutate && other < std::min(transaction.size(), results.size());
+         ++other)
+      misses = results[other].count == 0 || !are_alternatives(*mutate, transaction[other]);
+    if (misses) return place_of(at, transaction);
   }
   return "";
 }

@@ -103,7 +103,8 @@ Transaction questions(const Transaction& transaction);
 bool is_in_place(const Transaction& transaction, const std::vector<OperationResult>& answers);
 
 /// Where a committed transaction missed: the first Update, or Mutate that does more than delete, that found
-/// no row (RFC 7047, 5.2.3: no error to the server). "" where every write met its row.
+/// no row (RFC 7047, 5.2.3: no error to the server). "" where every write met its row. Mutations that
+/// test the same key of a map for different values are alternatives: one of them must find a row.
 std::string missed_row(const Transaction& transaction, const std::vector<OperationResult>& results);
 
 }  // namespace kiln::ovsdb

@@ -22,6 +22,19 @@ TEST(Operation, a_write_that_met_its_row_is_not) {
   EXPECT_EQ(missed(Mutate{"Bridge", kRow, {{"ports", "insert", Value(Uuid{})}}}, 1), "");
 }
 
+TEST(Operation, one_of_several_alternatives_must_find_its_row) {
+  const auto when = [](const char* key, const char* value) {
+    return Mutate{"Open_vSwitch",
+                  {{"external_ids", "includes", Value::string_map({{key, value}})}},
+                  {{"external_ids", "insert", Value::string_map({{"new", "1"}})}}};
+  };
+  const OperationResult hit{.count = 1, .uuid = {}, .rows = {}};
+  EXPECT_EQ(missed_row({when("a", "1"), when("a", "2")}, {{}, hit}), "");
+  EXPECT_EQ(missed_row({when("a", "1"), when("a", "2")}, {hit, {}}), "");
+  EXPECT_EQ(missed_row({when("a", "1"), when("a", "2")}, {{}, {}}), "operation 0 (Open_vSwitch)");
+  EXPECT_EQ(missed_row({when("a", "1"), when("b", "1")}, {hit, {}}), "operation 1 (Open_vSwitch)");
+}
+
 TEST(Operation, what_only_takes_away_needs_no_row) {
   EXPECT_EQ(missed(Delete{"Port", kRow}, 0), "");
   EXPECT_EQ(missed(Mutate{"Bridge", kRow, {{"ports", "delete", Value(Uuid{})}}}, 0), "");
