@@ -2,7 +2,7 @@ kiln_layer(checks RANK 9
   SOURCES guard.cc run.cc test_runner.cc workloads.cc
     compare/changed_paths.cc compare/comparison_plan.cc compare/correspondence.cc compare/end_classes.cc
     compare/pair_paths.cc compare/reachability.cc compare/reachability_groups.cc compare/uncompared.cc
-    packets/examiner.cc packets/flow_edits.cc packets/frame.cc packets/host_setup.cc packets/hosts.cc
+    packets/examiner.cc packets/flow_edits.cc packets/host_setup.cc packets/hosts.cc
     packets/openflow.cc packets/prober.cc packets/rounds.cc packets/setup_messages.cc
     packets/traced_packet.cc packets/wire.cc
     paths/dns_responder.cc paths/explain.cc paths/failover.cc paths/first_hop.cc paths/forwarding.cc
@@ -14,7 +14,7 @@ kiln_layer(checks RANK 9
     testbed/adapt.cc testbed/deployment.cc testbed/load_rows.cc testbed/outage.cc testbed/testbed.cc
   DEPENDS base ovsdb pki model match catalog rows network resources planner transport config health sandbox engine
   TESTS progress_test.cc
-    packets/flow_edits_test.cc packets/frame_test.cc packets/setup_messages_test.cc
+    packets/flow_edits_test.cc packets/setup_messages_test.cc
     paths/matcher_test.cc
     probes/classes_test.cc probes/cover_test.cc probes/port_ranges_test.cc)
 kiln_page(checks probe_pl "${CMAKE_CURRENT_SOURCE_DIR}/probe.pl")

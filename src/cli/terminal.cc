@@ -156,11 +156,13 @@ bool Terminal::agrees_to(const std::string& question) {
   return false;
 }
 
-bool Terminal::accepts_loss(const Plan& /*plan*/) {
+bool Terminal::accepts_loss(const Plan& plan) {
   const std::string& cluster = wanted_.desired.cluster.name;
-  const char* const loss = arguments_.command == "destroy"   ? "Everything listed above will be deleted."
-                           : arguments_.command == "restore" ? "These rows will be replaced."
-                                                             : "The lost databases will be recreated empty.";
+  const char* const loss = arguments_.command == "destroy" ? "Everything listed above will be deleted."
+                           : arguments_.command == "restore"
+                               ? (engine::makes_databases(plan) ? "The lost databases will be recreated."
+                                                                : "These rows will be replaced.")
+                               : "The lost databases will be recreated empty.";
   std::string name = arguments_.cluster;
   if (name.empty() && !screen_.can_ask()) {
     screen_.error("cannot ask for confirmation without a terminal; use --name with the cluster name",
@@ -200,7 +202,9 @@ ExitCode Terminal::end(const engine::Converged& run) {
   if (has_unlisted_deferral(run.plan, arguments_.json ? std::vector<Change>{} : run.report->changes))
     screen_.talk(render::put_off_text(run.plan, screen_.err_style()));
   if (const Change* refused = engine::refused_change(run.plan))
-    screen_.error(refused->why, "the rest of the plan does not depend on this change");
+    screen_.error(refused->why, run.plan.steps.empty()
+                                    ? kUnchanged
+                                    : "the rest of the plan does not depend on this change");
   return exit_code_of(run.ending);
 }
 

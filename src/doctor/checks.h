@@ -93,6 +93,9 @@ void judge_external_northd(const Patient& patient, Examination& found);
 
 void judge_guests(const Patient& patient, Examination& found);
 void judge_load_balancers(const Patient& patient, Examination& found);
+void note_idle_floating_ips(const Patient& patient, Examination& found);
+void judge_gateways(const Patient& patient, Examination& found);
+std::vector<Probe> doctor_gateway_probes(const Desired& desired);
 void judge_checks(const Patient& patient, Examination& found);
 void judge_overrides(const Patient& patient, Examination& found);
 void judge_provider_rows(const Patient& patient, Examination& found);

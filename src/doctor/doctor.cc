@@ -17,6 +17,7 @@
 #include "engine/observation/settle.h"
 #include "engine/provider/rows.h"
 #include "health/host_checks.h"
+#include "health/live_network.h"
 #include "health/live_vips.h"
 #include "health/networks.h"
 #include "health/works.h"
@@ -54,7 +55,7 @@ bool has_lost_centrals(const Patient& patient, Examination& found) {
   if (lost.empty()) return false;
   found.fail(kSubject,
              "no node in the configuration holds " + join(lost, " or ") +
-                 ", but this deployment already has databases: " + first,
+                 ", but this deployment had databases before: " + first,
              resources::kPutBack);
   return true;
 }
@@ -188,6 +189,8 @@ const std::vector<DoctorCheck>& doctor_checks() {
        }},
       {"load-balancers", judge_load_balancers,
        [](P p) { return !health::live_vips(p.context, p.now).empty(); }},
+      {"gateways", judge_gateways,
+       [](P p) { return !health::live_gateways(p.context).empty() && p.desired().mode() != Mode::sandbox; }},
       {"checks", judge_checks,
        [](P p) { return !engine::CheckRecord::in(p.facts(), p.desired()).checks.empty(); }},
       {"other-software", judge_other_software, [](P p) { return !p.desired().nodes.empty(); }, true},
@@ -202,7 +205,8 @@ std::vector<Probe> doctor_probes(const RunInput& desired) {
   for (std::vector<Probe> more :
        {survey::node_probes(desired), doctor_daemon_probes(desired), doctor_network_probes(desired),
         doctor_host_probes(desired), doctor_member_probes(desired), doctor_chassis_probes(),
-        survey::external_probes(desired), health::live_vip_probes(desired), other_software_probes(desired)})
+        survey::external_probes(desired), health::live_vip_probes(desired), doctor_gateway_probes(desired),
+        other_software_probes(desired)})
     probes.insert(probes.end(), more.begin(), more.end());
   probes.push_back({kCluster, ipsec_flag_look()});
   if (!desired.has_external_databases()) return probes;
@@ -211,8 +215,8 @@ std::vector<Probe> doctor_probes(const RunInput& desired) {
     return probe.host == kCluster &&
            (!desired.connects_directly() || (rows && rows->database != Database::northbound));
   });
-  for (std::vector<Probe> more :
-       {health::network_probes(desired, resources::widest(desired)), health::live_vip_probes(desired)})
+  for (std::vector<Probe> more : {health::network_probes(desired, resources::widest(desired)),
+                                  health::live_vip_probes(desired), doctor_gateway_probes(desired)})
     probes.insert(probes.end(), more.begin(), more.end());
   return probes;
 }

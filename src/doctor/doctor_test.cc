@@ -280,7 +280,7 @@ TEST(Doctor, databases_on_no_node_of_the_file_are_told_first) {
   }
   const std::string told = ward.check("deployment");
   EXPECT_EQ(told.find("FAIL deployment: no node in the configuration holds OVN_Northbound or OVN_Southbound, "
-                      "but this deployment already has databases: n1 is a chassis of the databases at "
+                      "but this deployment had databases before: n1 is a chassis of the databases at "
                       "ssl:192.0.2.11:6642"),
             0U)
       << told;
@@ -772,6 +772,16 @@ TEST(DoctorDisk, a_file_that_its_server_could_not_write_is_checked) {
   ward.facts.set({"n2", look}, Unknown{"/var/tmp has no room"});
   EXPECT_EQ(ward.check("database-files"),
             "UNKNOWN n2: check of /var/lib/ovn/ovnsb_db.db: /var/tmp has no room\n");
+}
+
+TEST(DoctorDisk, fails_if_no_file_can_be_created) {
+  Ward ward;
+  ward.edit<HostSeen>("n2", HostLook{}, [](HostSeen& host) { host.has_free_inodes = false; });
+  EXPECT_EQ(ward.check("disk"),
+            "FAIL n2: no file can be created in /var/lib/ovn, which has no free inodes\n");
+  ward.edit<HostSeen>("n2", HostLook{}, [](HostSeen& host) { host.is_writable = false; });
+  EXPECT_EQ(ward.check("disk"), "FAIL n2: /var/lib/ovn is read-only\n");
+  EXPECT_EQ(ward.not_passed(), Slugs{"disk"});
 }
 
 TEST(DoctorDisk, against_the_databases) {

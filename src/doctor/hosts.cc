@@ -150,7 +150,15 @@ void judge_disk(const Patient& patient, Examination& found) {
     const std::string evidence = fmt::format("{} MiB are free for its databases, which take up {} MiB",
                                              seen->free_bytes / kMiB, (size + kMiB - 1) / kMiB);
     const std::string mend = "free some space in /var/lib/ovn; a server stops if it cannot write its log";
-    if (seen->free_bytes < std::max(resources::kLeastRoom, size))
+    if (!seen->has_free_inodes || !seen->is_writable)
+      found.add(Health::fail, host,
+                {{kDiskKind, host},
+                 host,
+                 resources::why_no_room(patient.facts(), host),
+                 std::string(seen->is_writable ? "delete files on that file system"
+                                               : "repair and remount that file system") +
+                     "; a server needs a new file to compact its database"});
+    else if (seen->free_bytes < std::max(resources::kLeastRoom, size))
       found.add(Health::fail, host, {{kDiskKind, host}, host, evidence, mend});
     else if (seen->free_bytes < std::max(512 * kMiB, 2 * size))
       found.warn(host, evidence, mend);

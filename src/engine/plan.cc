@@ -11,6 +11,7 @@
 #include "engine/observation/addresses.h"
 #include "engine/observation/defaults.h"
 #include "engine/observation/former_nodes.h"
+#include "engine/observation/observe_more.h"
 #include "engine/observation/pending.h"
 #include "engine/observation/settle.h"
 #include "health/host_checks.h"
@@ -29,13 +30,8 @@ namespace {
 /// if it read them.
 bool observe_bindings_if_needed(Planned& planned, Seams& seams, const Limits& limits) {
   const Mode mode = planned.desired.mode();
-  if (mode == Mode::chassis || !planner::needs_bindings(planned.plan, planned.desired)) return false;
-  const std::vector<Probe> probes = health::binding_probes();
-  const auto is_made = [&](const Probe& probe) { return planned.facts.all().contains(probe); };
-  if (std::ranges::all_of(probes, is_made)) return false;
-  const Facts found = observe(planned.desired, probes, seams, limits);
-  for (const Probe& probe : probes) planned.facts.set(probe, found.at(probe));
-  return true;
+  return mode != Mode::chassis && planner::needs_bindings(planned.plan, planned.desired) &&
+         observe_more(planned, health::binding_probes(), seams, limits);
 }
 
 /// With many rows, the checks are worth a thread of their own.
@@ -129,10 +125,14 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
     rules.get();
   }
   planner::PlanLosses found = planner::losses_of(planned.plan, *context, *rows);
+  if (observe_more(planned, planner::gateway_probes_of(planned.plan, *context, *rows, found.moves), seams,
+                   limits))
+    found = planner::losses_of(planned.plan, *context, *rows);
   if (source) judge_saved_plan(planned.plan, *context, found);
   if (!source && !found.harmful.empty()) KILN_TRY(defer_harm(planned, *context, rows, found, seams.random));
   if (!source) {
-    planner::order_gateway_moves(planned.plan, found.moves);
+    if (!found.moves.empty() || !planner::steps_by_node(planned.plan).empty())
+      planner::protect_gateways(planned.plan, *context, {planned.plan, *context, rows->model()}, found.moves);
     std::ranges::move(found.warnings, std::back_inserter(planned.plan.warnings));
   }
   planned.plan.losses = std::move(found.losses);

@@ -11,6 +11,7 @@
 #include "catalog/catalog.h"
 #include "health/live_network.h"
 #include "health/probes.h"
+#include "health/works.h"
 #include "model/database.h"
 #include "model/fact.h"
 #include "model/id.h"
@@ -20,6 +21,7 @@
 #include "model/spec.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
+#include "resources/daemon_status.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/placement.h"
 #include "rows/columns.h"
@@ -98,6 +100,8 @@ class LiveDeployment {
     running.active_state = "active";
     for (const auto& [name, node] : desired.nodes) {
       facts_.set({name, HostLook{}}, HostSeen{});
+      facts_.set({name, resources::connection_status_look()}, TextSeen{"connected"});
+      facts_.set({name, controller_debug_look()}, TextSeen{"running"});
       facts_.set({name, UnitLook{resources::kControllerUnit}}, running);
     }
     for (const auto& [probe, fact] : overrides.all()) facts_.set(probe, fact);

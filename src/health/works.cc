@@ -5,12 +5,15 @@
 
 #include "base/address.h"
 #include "base/text.h"
+#include "base/version.h"
 #include "health/beside.h"
 #include "health/networks.h"
 #include "health/opens.h"
 #include "health/works_parts.h"
+#include "model/certified.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
+#include "resources/central/client_reset.h"
 #include "resources/central/upgrade.h"
 #include "resources/daemon_status.h"
 #include "resources/host/disk.h"
@@ -145,11 +148,24 @@ class Judge {
       judge_flows(node, id);
     // ovn-controller(8), debug/pause. Where the command is not known nothing is told.
     const auto* debug = facts_.seen<TextSeen>(node.name, controller_debug_look());
-    if (debug && trim(debug->text) == "paused")
+    if (debug && trim(debug->text) == "paused" && !is_paused_by_kiln(facts_, node.name, kControllerName))
       add(id, node.name, "ovn-controller is paused: changes in OVN_Southbound do not reach br-int",
           "run `ovn-appctl -t ovn-controller debug/resume` on that node", Passing::by_hand);
+    judge_version_match(node, id);
     // What is registered follows from the keys: it is told once.
     if (!judge_overrides(node, id)) judge_encaps(node, id);
+  }
+
+  void judge_version_match(const NodeSpec& node, const ResourceId& id) {
+    if (switch_external_id(facts_, node.name, kMatchNorthdVersion) != "true") return;
+    const auto* package = facts_.seen<PackageSeen>(node.name, PackageLook{"ovn-host"});
+    const std::string northd = live_model(context_).global_option("northd_internal_version");
+    if (!package || northd.empty() || northd.starts_with(upstream_version(package->version) + '-')) return;
+    add(id, node.name,
+        "ovn-controller " + upstream_version(package->version) + " ignores all changes, because " +
+            kMatchNorthdVersion + " is true and ovn-northd is " + northd.substr(0, northd.find('-')),
+        "set that option to \"false\" in `controller-options` and apply, or finish the upgrade",
+        Passing::by_hand);
   }
 
   /// Flows are what carries packets: ovn-controller that is connected has hundreds in br-int.
@@ -338,6 +354,8 @@ class Judge {
       }
       const auto* seen = facts_.seen<TextSeen>(name, northd_status_look());
       const std::string status = seen ? northd_status(*seen) : "";
+      // It cannot take the lock, and a plan resets it.
+      if (facts_.seen(name, StaleClientLook{kNorthdName, Database::southbound})) all_told = false;
       if (status == "active")
         active.push_back(name);
       else if (status == "standby")
@@ -348,7 +366,7 @@ class Judge {
         add(northd_id(name), name, "ovn-northd does not respond" + why_not(name, northd_status_look()),
             "check `journalctl -u ovn-northd` on that node, then run `systemctl restart ovn-northd`",
             Passing::after_steps);
-      else if (status == "paused")
+      else if (status == "paused" && !is_paused_by_kiln(facts_, name, kNorthdName))
         add(northd_id(name), name,
             "ovn-northd is paused: changes in OVN_Northbound do not reach OVN_Southbound",
             "run `ovn-appctl -t ovn-northd resume` on that node", Passing::by_hand);

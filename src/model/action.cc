@@ -40,6 +40,12 @@ std::string describe(const Action& action) {
     std::string operator()(const RemoveAddress& act) const {
       return "remove " + act.address + " from " + act.link;
     }
+    std::string operator()(const StopChassis&) const {
+      return "stop ovn-controller.service and delete its flows";
+    }
+    std::string operator()(const AnnounceMacs& act) const {
+      return "announce " + count_of(act.macs.size(), "MAC address", "MAC addresses") + " on " + act.bridge;
+    }
     std::string operator()(const UnitAction& act) const {
       return std::string(to_string(act.verb)) + ' ' + act.unit;
     }

@@ -501,13 +501,40 @@ struct RestartClient {
   bool operator==(const RestartClient&) const = default;
 };
 
+/// Stops ovn-controller, which unregisters the chassis, and deletes the flows of the integration bridge. The
+/// host finishes this action even if kiln is killed, so it never forwards by flows that nobody maintains.
+struct StopChassis {
+  static constexpr const char* kType = "stop-chassis";
+  int grace_s = 0;
+
+  static void fields(auto& visit, auto& it) {
+    visit({"grace_s", "the flows stay this long, so that a BGP daemon can withdraw its routes"}, it.grace_s);
+  }
+  bool operator==(const StopChassis&) const = default;
+};
+
+/// Sends a broadcast from each MAC address, so that the switches learn that it is behind this bridge.
+struct AnnounceMacs {
+  static constexpr const char* kType = "announce-macs";
+  std::string bridge;
+  int vlan = 0;
+  std::vector<std::string> macs;
+
+  static void fields(auto& visit, auto& it) {
+    visit({"bridge"}, it.bridge);
+    visit({"vlan"}, it.vlan);
+    visit({"macs"}, it.macs);
+  }
+  bool operator==(const AnnounceMacs&) const = default;
+};
+
 using Action = LargeVariant<std::variant<
     WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority, WriteTrust,
     IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl, LeaveDatabase, RetireDatabase,
     KickMember, RemoveCertificate, RecreateDatabase, HandOver, Reboot, AdoptDatabase, RemoveKept,
     RemoveAddress, ConvertDatabase, CopyFile, IndexPackages, ArmGuard, DisarmGuard, RollBack, RenewAuthority,
     SetMode, LinkCertificate, LoadPolicy, ConfigureBgp, ReleaseBgp, SetSystemUser, WriteSecret,
-    RemoveProviderFiles, LinkFile, SetIncusOption, RestartClient>>;
+    RemoveProviderFiles, LinkFile, SetIncusOption, RestartClient, StopChassis, AnnounceMacs>>;
 
 /// One line without secrets: "write /etc/kiln/ovn.env", "restart ovn-northd.service".
 std::string describe(const Action& action);

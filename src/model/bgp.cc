@@ -37,6 +37,13 @@ std::string bgp_router(const std::string& node) {
   return "bgp." + node;
 }
 
+std::string bgp_node_of(const std::string& key) {
+  const std::string prefix = bgp_router("");
+  return key.starts_with(prefix)
+             ? key.substr(prefix.size(), key.find_first_of("./", prefix.size()) - prefix.size())
+             : "";
+}
+
 std::string fallback_router(const std::string& router, const std::string& node) {
   return "fallback." + router + '.' + node;
 }

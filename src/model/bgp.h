@@ -38,6 +38,8 @@ struct BgpLink {
 std::vector<BgpLink> bgp_links(const std::string& cluster, const NodeSpec& node);
 /// The gateway router of the node. No node has a dot in its name.
 std::string bgp_router(const std::string& node);
+/// The node of a row that belongs to such a router or to its links, by the key of the row; or "".
+std::string bgp_node_of(const std::string& key);
 /// The router, and its HA chassis group, that carries the egress of `router` from `node` to the next node of
 /// the uplink when `node` has no route for it.
 std::string fallback_router(const std::string& router, const std::string& node);

@@ -68,6 +68,16 @@ std::string describe(const Condition& condition) {
     }
     std::string operator()(const RelayConnected&) const { return "the relay serves OVN_Southbound"; }
     std::string operator()(const ProviderAnswers&) const { return "the network provider answers"; }
+    std::string operator()(const GatewayWorks&) const { return "the node can carry its gateways"; }
+    std::string operator()(const BfdDown& wait) const {
+      return "the BFD sessions of " + join(wait.ports, ", ") + " are down";
+    }
+    std::string operator()(const NorthdWrote& wait) const {
+      return "ovn-northd has written to " + std::string(schema_name(wait.database));
+    }
+    std::string operator()(const ClientAccepts& wait) const {
+      return wait.daemon + " accepts " + std::string(schema_name(wait.database));
+    }
     std::string operator()(const LinkOpened& wait) const {
       return "link " + wait.link + (wait.open ? " opened" : " closed") + " by Open vSwitch";
     }

@@ -338,12 +338,69 @@ struct RelayConnected {
   bool operator==(const RelayConnected&) const = default;
 };
 
+/// A way from a gateway node to a physical network.
+struct GatewayPath {
+  std::string bridge;
+  int vlan = 0;
+  std::vector<std::string> next_hops;
+  static void fields(auto& visit, auto& it) {
+    visit({"bridge"}, it.bridge);
+    visit({"vlan"}, it.vlan);
+    visit({"next_hops", "the addresses that must answer a neighbour probe"}, it.next_hops);
+  }
+  bool operator==(const GatewayPath&) const = default;
+};
+
+/// The host can carry the traffic of its gateways (health/gateway_state.h).
+struct GatewayWorks {
+  static constexpr const char* kType = "gateway-works";
+  std::vector<GatewayPath> paths;
+  bool runs = true;
+  std::vector<std::string> lost_peers = {};
+  std::string bgp_daemon = {};
+  static void fields(auto& visit, auto& it) {
+    visit({"paths"}, it.paths);
+    visit({"runs", "if true, ovn-controller must be connected, and BFD must be up on its tunnels"}, it.runs);
+    visit({"lost_peers", "the tunnel endpoints to which BFD may be down"}, it.lost_peers);
+    visit({"bgp_daemon", "the daemon that must have a session, or empty"}, it.bgp_daemon);
+  }
+  bool operator==(const GatewayWorks&) const = default;
+};
+
+/// ovn-northd has seen that no BFD session of these router ports is up.
+struct BfdDown {
+  static constexpr const char* kType = "bfd-down";
+  std::vector<std::string> ports;
+  static void fields(auto& visit, auto& it) { visit({"ports"}, it.ports); }
+  bool operator==(const BfdDown&) const = default;
+};
+
+/// ovn-northd has written to the database.
+struct NorthdWrote {
+  static constexpr const char* kType = "northd-wrote";
+  Database database{};
+  static void fields(auto& visit, auto& it) { visit({"database"}, it.database); }
+  bool operator==(const NorthdWrote&) const = default;
+};
+
+/// The daemon on the host does not reject the database as stale.
+struct ClientAccepts {
+  static constexpr const char* kType = "client-accepts";
+  std::string daemon;
+  Database database{};
+  static void fields(auto& visit, auto& it) {
+    visit({"daemon"}, it.daemon);
+    visit({"database"}, it.database);
+  }
+  bool operator==(const ClientAccepts&) const = default;
+};
+
 using Condition = LargeVariant<std::variant<
     DatabaseConnected, UnitActive, LinkPresent, ChassisRegistered, NorthdRunning, CertificateServed, PortUp,
     PingAnswered, ControllerConnected, MemberGone, ElectionTimer, LinkGone, MemberFollows, NorthdActive,
     ChassisGone, Rebooted, QuorumKept, NoDatabase, PackagesFree, PortsReached, MayUpgrade, MembersUnderstand,
     SchemaServed, BgpEstablished, HandshakeSucceeds, PortRequested, PortBound, AddressLeased, ProviderAnswers,
-    RelayConnected, LinkOpened>>;
+    RelayConnected, LinkOpened, GatewayWorks, BfdDown, NorthdWrote, ClientAccepts>>;
 
 /// "OVN_Northbound on n1 connected"
 std::string describe(const Condition& condition);

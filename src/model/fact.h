@@ -71,6 +71,8 @@ struct HostSeen {
   std::string ssh_peer = {};  ///< its other end, as the host sees it
   /// A socket bound to [::] also accepts IPv4. False if IPv6 is disabled or net.ipv6.bindv6only is set.
   bool dual_stack = true;
+  bool has_free_inodes = true;  ///< this and the next: of the same file system as `free_bytes`
+  bool is_writable = true;
   bool operator==(const HostSeen&) const = default;
 
   const LinkSeen* find_link(const std::string& name) const;

@@ -54,6 +54,9 @@ std::string describe(const Look& look) {
     std::string operator()(const WrongKeysLook&) const { return "certificate keys"; }
     std::string operator()(const VrfLook& at) const { return "routing table " + std::to_string(at.table); }
     std::string operator()(const BgpLook& at) const { return "BGP sessions of " + at.daemon; }
+    std::string operator()(const StaleClientLook& at) const {
+      return "the database connection of " + at.daemon;
+    }
     std::string operator()(const RelayLook&) const { return "the southbound relay"; }
     std::string operator()(const ProviderLook&) const { return "the network provider"; }
     std::string operator()(const IncusLook&) const { return "the OVN settings of Incus"; }

@@ -273,13 +273,21 @@ struct DigestsLook {
   auto operator<=>(const DigestsLook&) const = default;
 };
 
-using Look = LargeVariant<
-    std::variant<FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook,
-                 RowsLook, RaftLook, AppctlLook, NamespaceLook, ServedCertificateLook, PingLook,
-                 DatabaseLogLook, LogLook, DatabaseCheckLook, ListenersLook, FlowsLook, PackagesLockLook,
-                 PortsLook, ReleaseLook, UpgradeLook, UnattendedLook, FirewallLook, ModesLook, FolderLook,
-                 RoleLook, FirewalldLook, WrongKeysLook, VrfLook, BgpLook, SecretLook, HandshakeLook,
-                 ProviderLook, ProgramLook, RelayLook, OtherSoftwareLook, TrialLook, DigestsLook, IncusLook>>;
+/// Seen if ovn-northd or ovn-controller is disconnected from the database, and has just rejected it because
+/// its log is shorter than that of an earlier cluster. Otherwise absent.
+struct StaleClientLook {
+  std::string daemon;
+  Database database{};
+  auto operator<=>(const StaleClientLook&) const = default;
+};
+
+using Look = LargeVariant<std::variant<
+    FileLook, UnitLook, PackageLook, HostLook, CardLook, DatabaseFileLook, DatabaseLook, RowsLook, RaftLook,
+    AppctlLook, NamespaceLook, ServedCertificateLook, PingLook, DatabaseLogLook, LogLook, DatabaseCheckLook,
+    ListenersLook, FlowsLook, PackagesLockLook, PortsLook, ReleaseLook, UpgradeLook, UnattendedLook,
+    FirewallLook, ModesLook, FolderLook, RoleLook, FirewalldLook, WrongKeysLook, VrfLook, BgpLook, SecretLook,
+    HandshakeLook, ProviderLook, ProgramLook, RelayLook, OtherSoftwareLook, TrialLook, DigestsLook, IncusLook,
+    StaleClientLook>>;
 std::strong_ordering operator<=>(const Look& left, const Look& right);
 
 /// Where and how to look.

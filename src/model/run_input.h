@@ -20,8 +20,11 @@ struct Scope {
   bool renewals = false;          ///< of their changes nothing but certificates that are renewed
 
   std::set<ResourceId> unattended{};  ///< nothing but these, whatever they need; empty: all
+  std::set<std::string> kinds{};      ///< only resources of these kinds, and what they need; empty: all
 
-  bool whole() const { return unattended.empty() && only.empty() && but.empty() && !renewals; }
+  bool whole() const {
+    return unattended.empty() && kinds.empty() && only.empty() && but.empty() && !renewals;
+  }
   bool excludes(const std::string& node) const;
   bool has(const std::string& node) const;
   bool operator==(const Scope&) const = default;
@@ -40,6 +43,7 @@ struct RunOptions {
   std::set<std::string> reissued;           ///< fingerprints of certificates to renew before they are due
   std::vector<std::string> allowed_losses;  ///< patterns for the subjects of the losses that are accepted
   bool destroys = false;                    ///< `kiln destroy`, which the ports of the provider do not stop
+  bool keeps_leftover_flows = false;        ///< of nodes that are already drained; only a person deletes them
 };
 
 /// What the local journal and git say about earlier runs. The engine reads it before it plans.

@@ -51,6 +51,27 @@ std::vector<Gateway> gateways_of(const Model& model, const Row& router) {
   return gateways;
 }
 
+std::vector<const Link*> outer_links(const Model& model, const Gateway& gateway) {
+  std::vector<const Link*> links;
+  for (const Link& link : model.links_of(*gateway.router))
+    if (gateway.port == nullptr ? !model.localnets_of(*link.on).empty() : link.router_port == gateway.port)
+      links.push_back(&link);
+  return links;
+}
+
+bool is_for_bgp(const Row& row) {
+  const std::string_view key = row.marked_key();
+  return key.starts_with("bgp.") || (row.kind == &catalog::logical_router() &&
+                                     (key.starts_with("uplink.") || key.starts_with("fallback.")));
+}
+
+bool uses_bgp(const Model& model, const Gateway& gateway) {
+  return std::ranges::any_of(outer_links(model, gateway), [&](const Link* link) {
+    return std::ranges::any_of(model.links_of(*link->on),
+                               [](const Link& other) { return is_for_bgp(other.router()); });
+  });
+}
+
 std::set<std::string> inner_switches(const Model& model, const Row& router) {
   std::set<std::string> switches;
   for (const Link& link : model.links_of(router))

@@ -49,6 +49,13 @@ const Row* chassis_group_of(const Model& model, const Row& port);
 /// True if the router port has an HA chassis group or gateway chassis.
 bool is_gateway_port(const Model& model, const Row& port);
 
+/// The links through which a gateway reaches the outside.
+std::vector<const Link*> outer_links(const Model& model, const Gateway& gateway);
+/// True for the routers and switches that kiln generates for BGP, and updates along with the nodes.
+bool is_for_bgp(const Row& row);
+/// True if the gateway leads to such a router.
+bool uses_bgp(const Model& model, const Gateway& gateway);
+
 /// The switches of a router, except those behind its gateway ports.
 std::set<std::string> inner_switches(const Model& model, const Row& router);
 /// The networks of a router's ports, except its links to peers and to the outside.

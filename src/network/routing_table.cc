@@ -27,6 +27,13 @@ RoutingTable::RoutingTable(const Model& model, const Row& router) {
       for (const bool v6 : {false, true}) entries_.push_back({{{v6, 0}, 0}, &port, Ip::parse("fe80::1")});
 }
 
+std::set<Ip> RoutingTable::next_hops_of(const Row& port) const {
+  std::set<Ip> hops;
+  for (const Entry& route : entries_)
+    if (route.row != nullptr && route.port == &port && route.next_hop) hops.insert(*route.next_hop);
+  return hops;
+}
+
 const Row* RoutingTable::port_for(const Ip& neighbour) const {
   for (const Entry& entry : entries_)
     if (entry.row == nullptr && !entry.next_hop && entry.prefix.contains(neighbour)) return entry.port;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -31,6 +32,8 @@ class RoutingTable {
                                                 const std::string& table) const;
   /// The port whose network has this address, or null.
   const Row* port_for(const Ip& neighbour) const;
+  /// Of the static routes that leave by this port. The routes that BGP learns have only a placeholder here.
+  std::set<Ip> next_hops_of(const Row& port) const;
 
  private:
   std::vector<const Entry*> longest_matches(const Ip& destination, const std::string& table) const;

@@ -10,7 +10,6 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -31,10 +30,6 @@ namespace {
 
 using resources::Context;
 
-/// The kinds that the traffic of a whole chassis depends on.
-constexpr std::array<std::string_view, 7> kChassisParts = {
-    "chassis", "chassis-options", "bridge", "openvswitch", "vrf", "bgp-ports", "bgp-daemon"};
-
 /// The risky changes, by host.
 using RiskyChanges = std::map<HostName, std::set<ResourceId>>;
 
@@ -53,8 +48,7 @@ RiskyChanges risky_changes(const Plan& plan, const Context& context) {
   const bool is_configured = context.desired.rollout.places.self.known();
   std::map<ResourceId, HostName> candidates;
   for (const Change& change : plan.changes)
-    if (change.verb != Verb::create && change.verb != Verb::defer &&
-        std::ranges::count(kChassisParts, change.id.kind) > 0 &&
+    if (change.verb != Verb::create && change.verb != Verb::defer && is_chassis_part(change.id) &&
         (is_configured || resources::changes_relays(change)) && is_chassis_in_service(context, change.host) &&
         resources::is_active(context.facts, change.host, resources::kControllerUnit))
       candidates.emplace(change.id, change.host);
@@ -99,17 +93,8 @@ std::string why_canary_blocks(const Context& context, const RiskyChanges& risky)
 /// Adds the edges of a rollout to the steps of a plan.
 class RolloutOrder {
  public:
-  explicit RolloutOrder(std::vector<Step> steps) {
-    std::unordered_map<std::string, std::size_t> places;
-    for (Step& step : steps) {
-      std::vector<Edge>& edges = graph_.needs.emplace_back();
-      for (const StepNeed& need : step.needs)
-        edges.push_back({.to = places.at(need.step), .reason = need.reason});
-      step.needs.clear();
-      places.emplace(step.id, graph_.steps.size());
-      on_host_[step.host].push_back(graph_.steps.size());
-      graph_.steps.push_back(std::move(step));
-    }
+  explicit RolloutOrder(std::vector<Step> steps) : graph_(graph_of(std::move(steps))) {
+    for (std::size_t at = 0; at < graph_.steps.size(); ++at) on_host_[graph_.steps[at].host].push_back(at);
   }
 
   /// Makes the steps of these changes run one after the other, in the rollout's pool.
@@ -121,13 +106,13 @@ class RolloutOrder {
     if (own.empty()) return;
     add_health_check(own);
     for (std::size_t at = 1; at < own.size(); ++at)
-      add_edge(own[at], own[at - 1], "the risky steps of one chassis run one after the other");
+      add_edge(graph_, own[at], own[at - 1], "the risky steps of one chassis run one after the other");
     for (const std::size_t at : own) {
       // The step leaves its pool, so it waits for the steps that it shared that pool with.
       for (const std::size_t other : on_host_[host])
         if (!graph_.steps[at].pool.empty() && graph_.steps[other].pool == graph_.steps[at].pool &&
             std::ranges::count(own, other) == 0)
-          add_edge(at, other, "a host has only one rollback timer");
+          add_edge(graph_, at, other, "a host has only one rollback timer");
       graph_.steps[at].pool = kChassisRolloutPool;
       graph_.steps[at].pool_limits = limits;
     }
@@ -137,7 +122,7 @@ class RolloutOrder {
   void follow(const HostName& host, const HostName& earlier, const char* reason) {
     if (chains_[earlier].empty()) return;
     for (const std::size_t at : chains_[host])
-      if (add_edge(at, chains_[earlier].back(), reason)) return;
+      if (add_edge(graph_, at, chains_[earlier].back(), reason)) return;
   }
 
   std::vector<Step> steps() && { return in_order(std::move(graph_)); }
@@ -159,20 +144,18 @@ class RolloutOrder {
     graph_.needs.emplace_back();
   }
 
-  /// False if the edge would close a cycle.
-  bool add_edge(std::size_t from, std::size_t to, const char* reason) {
-    if (waits_for(graph_, to, from)) return false;
-    if (std::ranges::count(graph_.needs[from], to, &Edge::to) == 0)
-      graph_.needs[from].push_back({.to = to, .reason = std::string(reason)});
-    return true;
-  }
-
   StepGraph graph_;
   std::map<HostName, std::vector<std::size_t>> on_host_;
   std::map<HostName, std::vector<std::size_t>> chains_;
 };
 
 }  // namespace
+
+bool is_chassis_part(const ResourceId& id) {
+  constexpr std::array<std::string_view, 7> kKinds = {
+      "chassis", "chassis-options", "bridge", "openvswitch", "vrf", "bgp-ports", "bgp-daemon"};
+  return std::ranges::count(kKinds, id.kind) > 0;
+}
 
 std::map<ResourceId, Hindrance> held_for_rollout(const Plan& plan, const Context& context) {
   const RiskyChanges risky = risky_changes(plan, context);

@@ -17,6 +17,9 @@ struct Context;
 
 namespace kiln::planner {
 
+/// True for the kinds that the traffic of a whole chassis depends on.
+bool is_chassis_part(const ResourceId& id);
+
 /// The risky changes of the plan that must be deferred, because a canary is unhealthy or too many chassis are
 /// unavailable. A change that restores applied values is never deferred.
 std::map<ResourceId, Hindrance> held_for_rollout(const Plan& plan, const resources::Context& context);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -11,6 +12,9 @@
 #include "catalog/catalog.h"
 #include "health/live_network.h"
 #include "network/losses/losses.h"
+#include "planner/chassis_rollout.h"
+#include "planner/rolled_out.h"
+#include "resources/central/client_reset.h"
 #include "resources/daemon_status.h"
 #include "resources/ids.h"
 #include "resources/nb/global_options.h"
@@ -53,6 +57,7 @@ class LiveGuests {
           const ovsdb::Value& ids = column(row, "external_ids");
           const std::optional<ResourceId> owner =
               read_owner_mark(context.desired.cluster.name, ids.at(kOwnerKey).value_or(""));
+          const Change* const chassis = change_made_to(plan, resources::chassis_id(node));
           if (const auto port = ids.at("iface-id"))
             interfaces_[*port] = {
                 .node = node,
@@ -60,7 +65,8 @@ class LiveGuests {
                 .is_changed = owner && (change_made_to(plan, *owner) != nullptr ||
                                         change_made_to(plan, resources::unwanted_workload_id(
                                                                  owner->name, node)) != nullptr),
-                .is_bound = resources::is_active(context.facts, node, resources::kControllerUnit)};
+                .is_bound = resources::is_active(context.facts, node, resources::kControllerUnit),
+                .has_leftover_flows = chassis != nullptr && chassis->touches(resources::kLeftoverFlows)};
         }
   }
 
@@ -69,10 +75,12 @@ class LiveGuests {
     const std::string name = port.name();
     const auto found = interfaces_.find(name);
     const Interface* const interface = found == interfaces_.end() ? nullptr : &found->second;
-    if (bindings_) {
-      const auto bound = bindings_->find(name);
-      if (bound == bindings_->end()) return std::nullopt;
-      guest.chassis = bound->second;
+    if (bindings_ && bindings_->contains(name)) {
+      guest.chassis = bindings_->at(name);
+    } else if (interface != nullptr && interface->has_leftover_flows) {
+      guest.chassis = interface->node;
+    } else if (bindings_) {
+      return std::nullopt;
     } else if (interface != nullptr && interface->is_bound) {
       guest.chassis = interface->node;
     } else {
@@ -97,6 +105,7 @@ class LiveGuests {
     bool is_managed = false;
     bool is_changed = false;  ///< the plan updates or removes its workload
     bool is_bound = false;
+    bool has_leftover_flows = false;  ///< its node is drained, and the plan deletes them
   };
 
   const health::Bindings& bindings_;
@@ -143,6 +152,19 @@ network::Environment chassis_after(network::Environment chassis, const Plan& pla
   return chassis;
 }
 
+/// A new northbound database has only the rows of the configuration.
+void add_unconfigured_bindings(const resources::Context& context, const network::Model& after,
+                               std::vector<Loss>& losses) {
+  const health::Bindings& bindings = health::live_bindings(context);
+  for (const auto& [port, chassis] : bindings.value_or(health::Bindings::value_type()))
+    if (after.named(catalog::logical_switch_port(), port) == nullptr &&
+        after.named(catalog::logical_router_port(), port.starts_with("cr-") ? port.substr(3) : port) ==
+            nullptr)
+      losses.push_back({port, "its binding on " + chassis,
+                        "the new northbound database has only the rows of the configuration",
+                        "restore a backup with `kiln restore`"});
+}
+
 network::Losses compare_with_live(const Plan& plan, const resources::Context& context,
                                   const health::PlannedRows& rows, network::Usage usage) {
   const LiveGuests guests(plan, context, rows.model());
@@ -150,9 +172,12 @@ network::Losses compare_with_live(const Plan& plan, const resources::Context& co
   usage.active_chassis = [&](const network::Gateway& gateway) {
     return health::active_chassis(context, gateway);
   };
-  usage.name_of = [](const network::Row& row) {
-    const std::string name = resources::api_object_name(*row.columns).value_or("");
-    return name.empty() ? row.label() : name;
+  usage.name_of = resources::name_for_people;
+  std::optional<Duties> duties;  // most plans do not ask
+  usage.fault_on = [&](const network::Gateway& gateway, const std::string& chassis, bool is_later) {
+    if (!duties) duties.emplace(plan, context, rows.model());
+    const auto duty = duties->all().find(gateway.row().uuid);
+    return duty == duties->all().end() ? "" : duties->fault(duty->second, chassis, is_later);
   };
   for (const auto& [name, workload] : context.desired.workloads) usage.workload_ports.insert(workload.port);
   const network::Environment before = running_chassis(context);
@@ -161,6 +186,8 @@ network::Losses compare_with_live(const Plan& plan, const resources::Context& co
       find_losses({resources::live_model(context), before,
                    [&]() -> const network::Report& { return health::live_report(context); }},
                   {rows.model(), after, [&]() -> const network::Report& { return rows.report(); }}, usage);
+  if (change_made_to(plan, resources::contents_id(Database::northbound)) != nullptr)
+    add_unconfigured_bindings(context, rows.model(), found.all);
   const bool refuses = context.desired.safety.refuses_losses() && !context.options.destroys;
   for (Loss& loss : found.all)
     loss.status = is_accepted(context.options.allowed_losses, loss.subject) ? Loss::Status::accepted
@@ -169,12 +196,25 @@ network::Losses compare_with_live(const Plan& plan, const resources::Context& co
   return found;
 }
 
-std::vector<ResourceId> changes_of_rows(const Plan& plan, const std::vector<const network::Row*>& rows,
-                                        const HostName& node = {}) {
-  std::vector<ResourceId> ids{{kChassisKind, node}};
+std::vector<ResourceId> changes_of_rows(const Plan& plan, const std::vector<const network::Row*>& rows) {
+  std::vector<ResourceId> ids;
   for (const network::Row* row : rows) ids.push_back({row->kind->name, std::string(row->marked_key())});
   std::erase_if(ids, [&](const ResourceId& id) { return change_made_to(plan, id) == nullptr; });
   return ids;
+}
+
+/// The changes that may interrupt each node. One that restores applied values is a repair, and never waits.
+std::multimap<HostName, ResourceId> interrupting_changes(const Plan& plan,
+                                                         const resources::Context& context) {
+  std::multimap<HostName, ResourceId> changes;
+  for (const auto& [node, steps] : steps_by_node(plan))
+    for (const NodeStep& step : steps)
+      for (const ResourceId& id : plan.steps[step.at].resources)
+        if (const Change* change = change_made_to(plan, id); step.effect == Effect::interrupts &&
+                                                             change != nullptr &&
+                                                             !restores_applied_values(*change, plan, context))
+          changes.emplace(node, id);
+  return changes;
 }
 
 /// A harm that the deferral of single changes does not avoid, or "".
@@ -213,6 +253,8 @@ PlanLosses losses_of(const Plan& plan, const resources::Context& context, const 
       usage.stopped.emplace(change.id.name, verb);
       if (change.verb == Verb::remove) usage.removed.insert(change.id.name);
     }
+  const std::multimap<HostName, ResourceId> interrupting = interrupting_changes(plan, context);
+  for (const auto& [node, id] : interrupting) usage.interrupted.insert(node);
   network::Losses found = compare_with_live(plan, context, rows, std::move(usage));
   PlanLosses result;
   result.losses = std::move(found.all);
@@ -230,13 +272,19 @@ PlanLosses losses_of(const Plan& plan, const resources::Context& context, const 
       continue;
     const std::string advice =
         is_optional ? "; to do it anyway, add" + options_to_accept({harm.subject}) : "";
-    for (const ResourceId& id : changes_of_rows(plan, harm.rows, harm.node))
+    std::vector<ResourceId> held = changes_of_rows(plan, harm.rows);
+    if (const ResourceId chassis = resources::chassis_id(harm.node);
+        !harm.rows.empty() && change_made_to(plan, chassis) != nullptr)
+      held.push_back(chassis);
+    for (auto [one, end] = interrupting.equal_range(harm.node); one != end; ++one)
+      held.push_back(one->second);
+    for (const ResourceId& id : held)
       result.harmful.emplace(id, Hindrance(Reason::harmful, harm.why + advice));
   }
   if (const std::string why = why_all_rows_wait(plan, context, result); !why.empty())
     result.harmful.merge(all_row_changes(plan, why));
   for (const network::GatewayMove& move : found.moves)
-    for (const ResourceId& id : changes_of_rows(plan, move.rows)) result.moves.emplace(id, move.to);
+    result.moves.push_back({changes_of_rows(plan, move.rows), move.to, move.gateway});
   return result;
 }
 
@@ -264,36 +312,20 @@ bool needs_bindings(const Plan& plan, const Desired& desired) {
   return std::ranges::any_of(plan.changes, [&](const Change& change) {
     const bool is_port = change.id.kind == catalog::logical_switch_port().name ||
                          change.id.kind == catalog::logical_router_port().name;
-    return stopping_verb(change, desired) != nullptr ||
+    return (is_chassis_part(change.id) && change.verb != Verb::create && change.verb != Verb::defer) ||
+           change.id.kind == resources::kContentsKind ||
            (is_port && (change.verb == Verb::remove || change.verb == Verb::update));
   });
 }
 
-void order_gateway_moves(Plan& plan, const GatewayMoves& moves) {
-  for (const auto& [id, node] : moves) {
-    // The step, and all that need it.
-    std::set<std::string> late;
-    for (const Step& step : plan.steps)
-      if (std::ranges::count(step.resources, id) > 0 ||
-          std::ranges::any_of(step.needs, [&](const StepNeed& need) { return late.contains(need.step); }))
-        late.insert(step.id);
-    std::vector<StepNeed> needs;
-    for (const Step& step : plan.steps)
-      if (step.host == node && !late.contains(step.id) &&
-          std::ranges::any_of(step.resources, [&](const ResourceId& one) {
-            return one.kind == kChassisKind || one.kind == kBridgeKind ||
-                   one == resources::chassis_options_id(step.host);
-          }))
-        needs.push_back({step.id, "the next chassis of a gateway must work first"});
-    if (needs.empty()) continue;
-    for (Step& step :
-         std::ranges::stable_partition(plan.steps, [&](const Step& one) { return !late.contains(one.id); })) {
-      if (std::ranges::count(step.resources, id) == 0) continue;
-      step.needs.insert(step.needs.end(), needs.begin(), needs.end());
-      std::ranges::stable_sort(step.needs, {}, &StepNeed::step);
-      step.needs.erase(std::ranges::unique(step.needs, {}, &StepNeed::step).begin(), step.needs.end());
-    }
-  }
+std::vector<Probe> gateway_probes_of(const Plan& plan, const resources::Context& context,
+                                     const health::PlannedRows& rows, const std::vector<PlannedMove>& moves) {
+  std::set<HostName> nodes;
+  for (const PlannedMove& move : moves) nodes.insert(move.to);
+  for (const auto& [node, steps] : steps_by_node(plan))
+    if (std::ranges::any_of(steps, [](const NodeStep& step) { return step.effect >= Effect::changes; }))
+      nodes.insert(node);
+  return nodes.empty() ? std::vector<Probe>() : Duties(plan, context, rows.model()).probes(nodes);
 }
 
 }  // namespace kiln::planner

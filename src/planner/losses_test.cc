@@ -173,32 +173,10 @@ TEST_F(LossesTest, a_rename_disconnects_a_bound_port_unless_it_has_a_workload) {
 TEST_F(LossesTest, other_changes_and_deferred_ones_take_nothing) {
   add_gateway({"n2"});
   bind("cr-r-out", "n2");
-  change({kChassisKind, "n1"}, Verb::update);
   drain("n2", Verb::defer);
   EXPECT_FALSE(needs_bindings(plan_, desired));
+  change({kChassisKind, "n1"}, Verb::update);
   EXPECT_EQ(text_of(judge().losses), "");
-}
-
-TEST(GatewayMoves, wait_for_the_node_and_keep_the_steps_in_order) {
-  const auto step = [](const char* id, const HostName& host, const ResourceId& resource,
-                       std::vector<StepNeed> needs) {
-    Step made;
-    made.id = id;
-    made.host = host;
-    made.resources = {resource};
-    made.needs = std::move(needs);
-    return made;
-  };
-  const ResourceId member{"ha-chassis", "g/n3"};
-  Plan plan;
-  plan.steps = {step("rows", kCluster, member, {}), step("then", kCluster, {"nat", "r/x"}, {{"rows", ""}}),
-                step("bridge", "n3", {kBridgeKind, "n3/br-ex"}, {}),
-                step("other", "n4", {kChassisKind, "n4"}, {})};
-  order_gateway_moves(plan, {{member, "n3"}});
-  std::string order;
-  for (const Step& one : plan.steps)
-    order += one.id + (one.needs.empty() ? " " : '<' + one.needs.front().step + ' ');
-  EXPECT_EQ(order, "bridge other rows<bridge then<rows ");
 }
 
 }  // namespace

@@ -47,6 +47,27 @@ void add_handshake_guards(Step& step, const Step& current) {
     std::ranges::copy_if(current.guards, std::back_inserter(step.guards), is_handshake);
 }
 
+/// Up to be525148, a chassis that was stopped kept its flows.
+void delete_flows_at_stop(Step& step, const Step& current) {
+  for (const Action& action : current.actions)
+    if (std::holds_alternative<StopChassis>(action))
+      std::ranges::replace(step.actions, Action(UnitAction{"ovn-controller.service", UnitVerb::stop}),
+                           action);
+}
+
+/// Up to be525148, a physical network followed its NIC to another bridge only in a later step.
+void move_mappings_with_port(Step& step, const Step& current) {
+  if ((!step.id.starts_with("bridge/") && !step.id.starts_with("chassis-options/")) || step.actions.empty() ||
+      current.actions.empty())
+    return;
+  auto* saved = std::get_if<Transact>(&step.actions.front());
+  const auto* wanted = std::get_if<Transact>(&current.actions.front());
+  const auto* last = wanted == nullptr ? nullptr : std::get_if<ovsdb::Mutate>(&wanted->transaction.back());
+  if (saved != nullptr && last != nullptr && last->table == "Open_vSwitch" && !last->where.empty() &&
+      saved->transaction.size() + 1 == wanted->transaction.size())
+    saved->transaction.emplace_back(*last);
+}
+
 bool changes_program_copy(const Action& action) {
   std::string_view path;
   if (const auto* copy = std::get_if<CopyFile>(&action)) path = copy->path;
@@ -62,11 +83,11 @@ void use_running_program(std::vector<Action>& saved, const std::vector<Action>& 
   std::ranges::copy_if(current, std::inserter(saved, saved.begin() + place), changes_program_copy);
 }
 
-/// The configuration of a BGP daemon as c310742 wrote it.
+/// The configuration of a BGP daemon without the settings that were added after c310742.
 std::string without_failover_settings(std::string text) {
   for (const std::string_view added :
        {"import filter { if krt_source = 84 then preference = 200; accept; }; ", "  graceful restart off;\n",
-        " bgp graceful-restart-disable\n"})
+        " bgp graceful-restart-disable\n", "scan time 2; "})
     for (auto at = text.find(added); at != std::string::npos; at = text.find(added))
       text.erase(at, added.size());
   return text;
@@ -78,7 +99,7 @@ void add_failover_settings(Step& step, const Step& current) {
       auto* saved = std::get_if<ConfigureBgp>(&action);
       const auto* wanted = std::get_if<ConfigureBgp>(&other);
       if (saved != nullptr && wanted != nullptr &&
-          saved->content == without_failover_settings(wanted->content))
+          without_failover_settings(saved->content) == without_failover_settings(wanted->content))
         saved->content = wanted->content;
     }
 }
@@ -225,6 +246,8 @@ void migrate_step(Step& step, const std::vector<Step>& current, const std::vecto
     use_running_program(step.actions, std::ranges::find(current, step.id, &Step::id)->actions);
     add_failover_settings(step, *counterpart);
     add_relay_status(step, *counterpart);
+    delete_flows_at_stop(step, *counterpart);
+    move_mappings_with_port(step, *counterpart);
   }
   Transact* transact = only_transaction(step);
   if (transact == nullptr) return;

@@ -43,6 +43,24 @@ TEST(Migration, adds_handshakes_but_no_other_guard) {
   EXPECT_EQ(after_migration(step_with({}), current), step_with({}));
 }
 
+TEST(Migration, lets_the_stop_of_a_chassis_delete_its_flows) {
+  const UnitAction mask{"ovn-controller.service", UnitVerb::mask};
+  const Step current = step_with({StopChassis{}, mask});
+  EXPECT_EQ(after_migration(step_with({UnitAction{"ovn-controller.service", UnitVerb::stop}, mask}), current),
+            current);
+}
+
+TEST(Migration, moves_the_bridge_mappings_with_their_port) {
+  const ovsdb::Operation move = ovsdb::Delete{"Port", {}};
+  const ovsdb::Value before = ovsdb::Value::string_map({{"ovn-bridge-mappings", "public:br-ex"}});
+  Step saved = step_writing({move});
+  Step current =
+      step_writing({move, ovsdb::Mutate{"Open_vSwitch", {{"external_ids", "includes", before}}, {}}});
+  saved.id = current.id = "bridge/n1/br-out:rows";
+  EXPECT_EQ(after_migration(saved, current), current);
+  EXPECT_EQ(after_migration(current, current), current);
+}
+
 TEST(Migration, replaces_the_program_of_the_provider_but_no_other_file) {
   const std::string path = std::string(kProviderProgramDirectory) + "/kiln";
   EXPECT_EQ(after_migration(step_with({CopyFile{"/other", "/a", "1"}, CopyFile{path, "/a", "1"}}),

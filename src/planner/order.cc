@@ -156,6 +156,27 @@ bool waits_for(const StepGraph& graph, std::size_t from, std::size_t to) {
   return false;
 }
 
+StepGraph graph_of(std::vector<Step> steps) {
+  StepGraph graph;
+  std::unordered_map<std::string, std::size_t> places;
+  for (Step& step : steps) {
+    std::vector<Edge>& edges = graph.needs.emplace_back();
+    for (const StepNeed& need : step.needs)
+      edges.push_back({.to = places.at(need.step), .reason = need.reason});
+    step.needs.clear();
+    places.emplace(step.id, graph.steps.size());
+    graph.steps.push_back(std::move(step));
+  }
+  return graph;
+}
+
+bool add_edge(StepGraph& graph, std::size_t from, std::size_t to, const std::string& reason) {
+  if (waits_for(graph, to, from)) return false;
+  if (std::ranges::count(graph.needs[from], to, &Edge::to) == 0)
+    graph.needs[from].push_back({.to = to, .reason = reason});
+  return true;
+}
+
 StepGraph connect(ResourceGraph resources, StepsOfResources steps) {
   StepGraph graph;
   std::vector<Chain> chains = chain_up(std::move(steps.steps), graph);

@@ -26,6 +26,11 @@ StepGraph connect(ResourceGraph resources, StepsOfResources steps);
 /// Whether the step `from` waits for `to`, directly or through others.
 bool waits_for(const StepGraph& graph, std::size_t from, std::size_t to);
 
+/// The inverse of in_order(). The steps keep their positions.
+StepGraph graph_of(std::vector<Step> steps);
+/// Lets the step `from` wait for `to`. False if that would close a cycle.
+bool add_edge(StepGraph& graph, std::size_t from, std::size_t to, const std::string& reason);
+
 /// The longest way down from each step, where each step on the way counts its length. The graph has no cycle.
 std::vector<std::size_t> depths(const std::vector<std::vector<Edge>>& needs,
                                 const std::vector<std::size_t>& lengths);

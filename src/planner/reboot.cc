@@ -8,9 +8,11 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "planner/draft.h"
+#include "planner/gateways/protection.h"
 #include "planner/losses.h"
 #include "resources/central/central.h"
 #include "resources/context.h"
+#include "resources/nb/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/provider/provider.h"
 #include "resources/relay/relay.h"
@@ -35,6 +37,7 @@ class RebootPlanning {
     if (!reboot_.refusals.empty()) return std::move(reboot_);
     find_what_works();
     for (const HostName& name : reboot_.order) add_node(context_.node(name));
+    protect_gateways(reboot_.plan, context_, {reboot_.plan, context_, resources::live_model(context_)}, {});
     finish_draft(reboot_.plan, desired_.cluster.name);
     reboot_.plan.losses = losses_of_reboots(reboot_.order, context_);
     return std::move(reboot_);
@@ -144,7 +147,7 @@ class RebootPlanning {
       stopped.emplace_back("ovn-northd");
     }
     if (runs_controller(node)) {
-      stop.actions.push_back(UnitAction{resources::kControllerUnit, UnitVerb::stop});
+      stop.actions.push_back(resources::stop_chassis(facts_, node));
       if (!desired_.has_external_databases())
         stop.gates.push_back({kCluster, ChassisGone{node.name}, resources::kAgreement});
       stopped.emplace_back("ovn-controller");
@@ -216,6 +219,16 @@ class RebootPlanning {
 
 std::string reboot_step_id(const HostName& node) {
   return "reboot/" + node + ":reboot";
+}
+
+std::vector<Probe> reboot_probes(const RunInput& desired, const Facts& facts, const Scope& scope) {
+  std::vector<std::string> problems;  // they are in the plan that is open
+  const resources::Placement placement = resources::place(desired, facts, problems);
+  const resources::Context context(desired, placement, facts);
+  std::set<HostName> nodes;
+  for (const auto& [name, node] : desired.nodes)
+    if (scope.has(name)) nodes.insert(name);
+  return Duties(Plan(), context, resources::live_model(context)).probes(nodes);
 }
 
 RollingReboot plan_reboot(const RunInput& desired, const Facts& facts, const Plan& open, const Scope& scope) {

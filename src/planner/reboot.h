@@ -28,4 +28,7 @@ std::string reboot_step_id(const HostName& node);
 /// carried out twice reboots nobody twice.
 RollingReboot plan_reboot(const RunInput& desired, const Facts& facts, const Plan& open, const Scope& scope);
 
+/// The probes of the gateways on these nodes, whose facts plan_reboot() needs as well.
+std::vector<Probe> reboot_probes(const RunInput& desired, const Facts& facts, const Scope& scope);
+
 }  // namespace kiln::planner

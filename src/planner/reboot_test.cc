@@ -81,7 +81,7 @@ TEST_F(RebootTest, each_step_needs_the_one_before_it) {
   }
   EXPECT_EQ(text.substr(0, text.find("reboot/n3:hand-over")),
             "reboot/n4:stop\n"
-            "  stop ovn-controller.service\n"
+            "  stop ovn-controller.service and delete its flows\n"
             "  until chassis n4 not in OVN_Southbound on cluster\n"
             "reboot/n4:reboot\n"
             "  systemctl reboot\n"
@@ -99,7 +99,7 @@ TEST_F(RebootTest, each_step_needs_the_one_before_it) {
             "  until OVN_Southbound led by another member on n1\n"
             "reboot/n1:stop\n"
             "  stop ovn-northd.service\n"
-            "  stop ovn-controller.service\n"
+            "  stop ovn-controller.service and delete its flows\n"
             "  until ovn-northd active on n2 or n3 on n1\n"
             "  until chassis n1 not in OVN_Southbound on cluster\n"
             "reboot/n1:reboot\n"

@@ -11,6 +11,7 @@
 #include "planner/canonical.h"
 #include "planner/covers.h"
 #include "planner/fingerprint.h"
+#include "planner/gateways/protection.h"
 #include "planner/migration.h"
 #include "planner/planner.h"
 #include "resources/ids.h"
@@ -145,6 +146,7 @@ class Judge {
     };
     const auto likely = by_part(made);  // a search for each row of a batch would take quadratic time
     const auto foreign = std::ranges::find_if(step.actions, [&](const Action& action) {
+      if (is_gateway_precaution(action)) return false;
       const auto* transact = std::get_if<Transact>(&action);
       if (!transact) return !is_made(action);
       return !std::ranges::all_of(transact->transaction, [&](const ovsdb::Operation& operation) {

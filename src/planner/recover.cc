@@ -9,19 +9,12 @@
 #include "health/works.h"
 #include "model/service.h"
 #include "planner/draft.h"
+#include "resources/central/client_reset.h"
 #include "resources/context.h"
 #include "resources/daemon_status.h"
 
 namespace kiln::planner {
 namespace {
-
-/// The daemons that must be reset in this way after the database is recovered.
-std::vector<const DaemonKind*> clients_to_reset(Database database, ClusterReset how) {
-  std::vector<const DaemonKind*> clients;
-  for (const DaemonKind& daemon : daemon_kinds())
-    if (daemon.reset == how && std::ranges::count(daemon.client_of, database) > 0) clients.push_back(&daemon);
-  return clients;
-}
 
 /// It is seen if the daemon accepts commands.
 AppctlLook status_look_of(const DaemonKind& daemon) {
@@ -36,10 +29,9 @@ std::string unit_of(Database database) {
 std::vector<Look> looks_at_node(Database database) {
   std::vector<Look> looks{DatabaseFileLook{database}, DatabaseLogLook{database}, DatabaseLook{database},
                           RaftLook{database}, UnitLook{unit_of(database)}};
-  for (const DaemonKind* client : clients_to_reset(database, ClusterReset::command))
-    looks.emplace_back(status_look_of(*client));
-  for (const DaemonKind* client : clients_to_reset(database, ClusterReset::restart))
-    looks.emplace_back(UnitLook{client->unit});
+  for (const DaemonKind* client : resources::clients_to_reset(database))
+    looks.push_back(client->reset == ClusterReset::command ? Look(status_look_of(*client))
+                                                           : Look(UnitLook{client->unit}));
   return looks;
 }
 
@@ -372,26 +364,21 @@ class RecoveryPlanning {
   /// that none of them can see an old row after that.
   std::vector<std::string> add_resets(const std::vector<std::string>& after) {
     std::vector<std::string> ids;
-    const auto add_reset = [&](const std::string& name, const HostName& host, std::string title,
-                               Action action) {
-      Step reset = step("reset-" + name + '-' + host, host, std::move(title),
-                        "it would otherwise reject the new cluster, whose log index is lower");
-      reset.actions.push_back(std::move(action));
-      reset.risk = Risk::control_plane;
-      ids.push_back(reset.id);
-      add(std::move(reset), after, "all servers of the lost cluster must be stopped first");
-    };
-    const std::string command = std::string(short_name(database_)) + "-cluster-state-reset";
     for (const NodeSpec* node : desired_.nodes_in_file_order())
-      for (const DaemonKind* daemon : clients_to_reset(database_, ClusterReset::command))
-        if (const AppctlLook client = status_look_of(*daemon); facts_.seen(node->name, client))
-          add_reset(client.target.substr(4), node->name, "reset the cluster state of " + client.target,
-                    Appctl{client.target, {command}});
-    for (const NodeSpec* node : desired_.nodes_in_file_order())
-      for (const DaemonKind* client : clients_to_reset(database_, ClusterReset::restart))
-        if (resources::is_active(facts_, node->name, client->unit))
-          add_reset(client->name, node->name, "restart the " + client->name,
-                    UnitAction{client->unit, UnitVerb::restart});
+      for (const DaemonKind* client : resources::clients_to_reset(database_)) {
+        const bool restarts = client->reset == ClusterReset::restart;
+        if (restarts ? !resources::is_active(facts_, node->name, client->unit)
+                     : !facts_.seen(node->name, status_look_of(*client)))
+          continue;
+        Step reset = step(
+            "reset-" + (restarts ? client->name : client->target.substr(4)) + '-' + node->name, node->name,
+            restarts ? "restart the " + client->name : "reset the cluster state of " + client->target,
+            "it would otherwise reject the new cluster, whose log index is lower");
+        reset.actions.push_back(resources::reset_action(*client, database_));
+        reset.risk = Risk::control_plane;
+        ids.push_back(reset.id);
+        add(std::move(reset), after, "all servers of the lost cluster must be stopped first");
+      }
     return ids;
   }
 

@@ -24,6 +24,7 @@ bool is_renewal(const Change& change) {
 /// A conversion is put off in a run about some nodes, and is in it to say who is missing. Its commit is
 /// recorded as any other, or an older one would take it back.
 bool is_about(const Scope& scope, const Change& change) {
+  if (!scope.kinds.empty()) return scope.kinds.contains(change.id.kind);
   if (scope.renewals) return scope.has(change.node()) && is_renewal(change);
   return scope.has(change.node()) || change.id.kind == kSchemaKind || resources::is_only_commit(change);
 }
@@ -69,6 +70,7 @@ std::vector<bool> chosen(const Scope& scope, const ResourceGraph& graph, const C
 
 std::string to_text(const Scope& scope) {
   if (!scope.unattended.empty()) return "changes allowed to run unattended";
+  if (!scope.kinds.empty()) return "the changes that a restore needs";
   std::string text(scope.renewals ? kRenewals : "");
   if (!scope.only.empty()) text = std::string(scope.renewals ? kRenewalsOf : kOnly) + join(scope.only, ", ");
   if (scope.but.empty()) return text;

@@ -4,7 +4,7 @@ kiln_layer(resources RANK 5
     resources.cc services.cc steps.cc trusted.cc
     bgp/asn.cc bgp/checks.cc bgp/configuration.cc bgp/daemon.cc bgp/ports.cc bgp/seen.cc bgp/troubles.cc
     bgp/vrf.cc
-    central/admitted.cc central/client.cc central/database.cc central/election_timer.cc central/firewall.cc
+    central/admitted.cc central/client.cc central/client_reset.cc central/database.cc central/election_timer.cc central/firewall.cc
     central/firewalld.cc central/joining.cc central/listen_target.cc central/listener.cc
     central/membership.cc central/northd.cc central/quorum_needed.cc central/rbac.cc central/reach.cc
     central/readiness.cc central/release_notes.cc central/rollout.cc central/schema.cc central/server.cc

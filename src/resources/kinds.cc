@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "resources/bgp/bgp.h"
+#include "resources/central/client_reset.h"
 #include "resources/clients/clients.h"
 #include "resources/context.h"
 #include "resources/host/authority.h"
@@ -158,6 +159,28 @@ std::vector<Kind> kinds_by_hand() {
        .make = make_northd,
        .marks_on = marks_of_northd,
        .no_loss = any,
+       .majority = Majority::both},
+      {.name = kContentsKind,
+       .ids = "contents/nb` and `contents/sb",
+       .what = "The rows of a database that replaces a lost one. It appears in a plan only until they are "
+               "written.",
+       .from = "`[central]`",
+       .holds = "Nothing of its own. The clients of the database wait for it.",
+       .make = make_contents,
+       .marks_in_databases =
+           [] {
+             return std::vector{northd_trace_look(Database::northbound),
+                                northd_trace_look(Database::southbound)};
+           },
+       .majority = Majority::its_own},
+      {.name = kClientResetKind,
+       .ids = "client-reset/NODE/DAEMON",
+       .what = "Makes a running ovn-northd or ovn-controller accept a new database, but not before it has "
+               "its rows. It appears in a plan only while that is needed.",
+       .from = "`[nodes.NAME] services`",
+       .holds = "The cluster state of the daemon; `/run/kiln-paused-DAEMON` while kiln has paused it.",
+       .make = make_client_resets,
+       .marks_on = marks_of_client_resets,
        .majority = Majority::both},
       {.name = "client",
        .ids = "client/NODE",

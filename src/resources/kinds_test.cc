@@ -1,3 +1,4 @@
+#include "resources/central/client_reset.h"
 #include "resources/paths.h"
 #include "resources/resources.h"
 
@@ -220,6 +221,17 @@ TEST(Kinds, each_makes_resources_of_its_name_and_says_what_they_are) {
   bench.see_rows("n1", Database::open_vswitch, "Open_vSwitch",
                  {{Uuid{}, {{"external_ids", ovsdb::Value::strings(mapped)}}}});
   bench.desired.nodes.at("n2").controller_options["ovn-monitor-all"] = "true";
+  // The southbound database is lost, and a chassis still runs.
+  bench.lack(kCluster, northd_trace_look(Database::southbound));
+  bench.see("n2", FileLook{controller_environment_path()}, file(file_header("edge", "chassis/n2")));
+  bench.see_rows(
+      "n2", Database::open_vswitch, "Open_vSwitch",
+      {{Uuid{}, {{"external_ids", ovsdb::Value::string_map({{"ovn-remote", "ssl:10.0.0.1:6642"}})}}}});
+  bench.see_rows("n2", Database::open_vswitch, "Interface",
+                 {{Uuid{}, {{"external_ids", ovsdb::Value::string_map({{"ovn-installed", "true"}})}}}});
+  UnitSeen running;
+  running.active_state = "active";
+  bench.see("n2", UnitLook{"ovn-controller.service"}, running);
   for (const RowKind* kind : catalog::row_kinds())
     bench.desired.row(*kind, kind->parent ? "of-a-test/of-a-test" : "of-a-test");
   for (const Kind& kind : kinds()) {

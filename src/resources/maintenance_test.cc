@@ -136,7 +136,7 @@ TEST(Maintenance, the_controller_exits_and_its_rows_are_seen_to_go) {
             "southbound: registered -> not registered\n");
   EXPECT_EQ(bench.steps(kChassis),
             "chassis/n1:drain (risk data-plane)\n"
-            "  stop ovn-controller.service\n"
+            "  stop ovn-controller.service and delete its flows\n"
             "  mask ovn-controller.service\n"
             "chassis/n1:forget (risk data-plane)\n"
             "  in OVN_Southbound\n"

@@ -1,5 +1,6 @@
 #include "resources/steps.h"
 
+#include "model/bgp.h"
 #include "resources/ids.h"
 #include "resources/nb/rows.h"
 
@@ -43,7 +44,10 @@ Step make_step(const Change& change, const std::string& suffix, std::string titl
 
 Step make_row_step(const Change& change, std::string title) {
   Step step = step_without_reasons(change, "row", std::move(title));
-  step.pool = kRows;
+  if (change.verb == Verb::update && !bgp_node_of(change.id.name).empty())
+    step.why = reasons(change);  // it joins no batch, because the gateways of a router change one at a time
+  else
+    step.pool = kRows;
   step.id.shrink_to_fit();  // there may be 100,000
   step.title.shrink_to_fit();
   return step;

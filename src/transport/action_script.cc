@@ -76,6 +76,13 @@ struct Body {
     return std::string(shell::start_limit) + shell::units + "change_unit" +
            quote_words({to_string(act.verb), act.unit});
   }
+  std::string operator()(const StopChassis& act) const {
+    return std::string(shell::chassis) + "stop_chassis " + std::to_string(act.grace_s);
+  }
+  std::string operator()(const AnnounceMacs& act) const {
+    return std::string(shell::chassis) + "announce_macs" +
+           quote_words({act.bridge, std::to_string(act.vlan)}) + quote_words(act.macs);
+  }
   std::string operator()(const DaemonReload&) const { return "systemctl daemon-reload"; }
   std::string operator()(const InstallPackages& act) const { return install_packages(act); }
   std::string operator()(const CreateDatabase& act) const {

@@ -155,6 +155,15 @@ Call daemon_call(const AppctlLook& look) {
               quote_words(split(look.command, ' '))};
 }
 
+Call stale_client_call(const StaleClientLook& look) {
+  const DaemonKind& daemon = *find_daemon(look.daemon);
+  const std::string prefix = daemon.client_of.size() > 1 ? std::string(short_name(look.database)) + '-' : "";
+  return {{shell::look_stale_client},
+          "look_at_stale_client",
+          quote_words({daemon.target, daemon.file, std::to_string(client_port(look.database)),
+                       prefix + "connection-status"})};
+}
+
 Call log_call(const LogLook& look) {
   const DaemonKind* const daemon = find_daemon(look.daemon);
   if (look.only_warnings)
@@ -252,6 +261,8 @@ void add_look(Builder& builder, const Look& look) {
     builder.add_look(look, member_call(raft->database), read_raft);
   if (const auto* appctl = std::get_if<AppctlLook>(&look))
     builder.add_look(look, daemon_call(*appctl), read_text);
+  if (const auto* client = std::get_if<StaleClientLook>(&look))
+    builder.add_look(look, stale_client_call(*client), read_text);
   if (const auto* name = std::get_if<NamespaceLook>(&look))
     builder.add_look(look, {{shell::look_network}, "look_at_namespace", quote_words({name->name})},
                      read_namespace);

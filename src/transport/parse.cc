@@ -136,6 +136,8 @@ Fact read_host(const std::string& output, int code) {
   seen.os_codename = pairs["os_codename"];
   seen.time_ms = *time_ms;
   if (const auto free_kib = number_in<std::int64_t>(pairs["free"])) seen.free_bytes = bytes_of_kib(*free_kib);
+  seen.has_free_inodes = pairs["inodes"] != "none";
+  seen.is_writable = pairs["writable"] != "no";
   seen.boot_id = pairs["boot_id"];
   seen.machine_id = pairs["machine_id"];
   for (const char* word : {"loaded", "loadable", "missing"})

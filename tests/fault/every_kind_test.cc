@@ -58,6 +58,8 @@ const std::set<std::string> kNeverAlone = {"provider-gateways",
                                            "authority",
                                            "certificate",
                                            "chassis",
+                                           "client-reset",  // these two: lost_database_test.cc
+                                           "contents",
                                            "database",
                                            "deployment",
                                            "election-timer",

@@ -67,7 +67,7 @@ TEST(Identity, AFileThatLostItsCentralsMakesNoSecondDatabase) {
   for (auto& [name, node] : rest.nodes) node.auto_services = true;
   Lab lost(rest, lab.cluster);
   const engine::Planned planned = lost.plan();
-  EXPECT_THAT(changes_of(planned.plan), Contains(HasSubstr("this deployment already has one")));
+  EXPECT_THAT(changes_of(planned.plan), Contains(HasSubstr("this deployment had one before")));
   lost.execute(planned.plan);
   EXPECT_EQ(lost.cluster.raft(Database::northbound).clusters().size(), 1u);
   EXPECT_THAT(lost.cluster.oracle().violations(), IsEmpty());

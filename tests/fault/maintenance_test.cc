@@ -2,6 +2,7 @@
 
 #include <cstdio>
 
+#include "engine/observation/pending.h"
 #include "fault/story.h"
 
 // A node is drained and comes back, and all nodes are rebooted one after the other. Killed before, in the
@@ -56,6 +57,25 @@ TEST(Maintenance, OthersLeadAndNothingOfTheNodeIsAtWork) {
   EXPECT_FALSE(host.running("ovn-controller.service"));
   EXPECT_TRUE(host.running("ovs-vswitchd.service"));
   EXPECT_EQ(lab.cluster.rows(Database::southbound).uuid_of("Chassis", "name", kLeader), std::nullopt);
+}
+
+TEST(Maintenance, OnlyAPersonDeletesTheFlowsThatAnEarlierReleaseLeft) {
+  Lab lab = Story{.name = "", .first = deployment(3), .then = drained("n2")}.begin();
+  lab.apply();
+  EXPECT_FALSE(lab.cluster.host("n2").has_flows);
+  lab.cluster.host("n2").has_flows = true;
+  const engine::Planned planned = lab.plan_with_threads();
+  ASSERT_EQ(planned.plan.losses.size(), 1U);
+  EXPECT_THAT(planned.plan.losses.front().cause, HasSubstr("vm2"));
+  const engine::Pending pending =
+      engine::pending(planned.desired, planned.facts, lab.cluster.random(), {}, {});
+  EXPECT_THAT(pending.changes, IsEmpty());
+  EXPECT_THAT(pending.outdated, HasSubstr("flows from before the drain are left on n2"));
+  lab.desired.options.keeps_leftover_flows = true;
+  EXPECT_TRUE(lab.plan().plan.empty());
+  lab.desired.options.keeps_leftover_flows = false;
+  EXPECT_THAT(run_again(lab), IsEmpty());
+  EXPECT_FALSE(lab.cluster.host("n2").has_flows);
 }
 
 TEST(Maintenance, ARebootComesUpDrained) {

@@ -63,10 +63,10 @@ of_host() { on "$1" bash -c 'cat /etc/kiln/deployment /etc/kiln/pki/ca.pem /etc/
   awk '/^\[/ { take = !/^\[nodes\.n[12][].]|^\[workloads|^\[\[checks/ } take' "$file" | sed '/^services/d' > lost.toml
   # Where this machine's journal leads to them they would leave, which is more than one apply may do unasked.
   run -4 kiln apply lost.toml --auto-approve
-  [[ $output == *"this deployment already has one"* || $output == *"removes 2 nodes that are no longer in the configuration"* ]]
+  [[ $output == *"this deployment had one before"* || $output == *"removes 2 nodes that are no longer in the configuration"* ]]
   run ! on n3 test -e /var/lib/ovn/ovnnb_db.db
   run -2 kiln doctor lost.toml
-  shows "no node in the configuration holds OVN_Northbound or OVN_Southbound, but this deployment already has databases: *add the nodes that hold the database back to the configuration"
+  shows "no node in the configuration holds OVN_Northbound or OVN_Southbound, but this deployment had databases before: *missing from the configuration, add it back"
   [[ $output != *"fix: \`kiln apply\`"* ]]
   # Not by the journal alone: another machine refuses, too.
   XDG_STATE_HOME=$BATS_FILE_TMPDIR/fresh run -4 kiln apply lost.toml --auto-approve

@@ -104,6 +104,12 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
       if (ran && !host.running("ovn-controller.service")) cluster.network_.chassis_exits(host);
       return outcome;
     }
+    Result<Outcome> operator()(const StopChassis&) const {
+      Result<Outcome> outcome = (*this)(UnitAction{"ovn-controller.service", UnitVerb::stop});
+      host.has_flows = false;
+      return outcome;
+    }
+    Result<Outcome> operator()(const AnnounceMacs&) const { return Outcome{}; }
     Result<Outcome> operator()(const DaemonReload&) const {
       reload_daemon(host);
       return Outcome{};
@@ -230,7 +236,8 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
         return Outcome{};
       }
       // Its clusters number their rows alike: nothing is stale.
-      if (act.arguments.front().ends_with("-cluster-state-reset")) return Outcome{};
+      for (const char* command : {"-cluster-state-reset", "pause", "resume"})
+        if (act.arguments.front().ends_with(command)) return Outcome{};
       return fail(ErrorCode::failed, "the fake knows no " + describe(act));
     }
   };

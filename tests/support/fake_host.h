@@ -62,7 +62,8 @@ struct FakeHost {
   std::string machine_id;  ///< of the machine: it stays with the disk
   std::string ssh_address;
   bool powered = true;
-  bool reachable = true;  ///< from kiln; other hosts still see it
+  bool reachable = true;   ///< from kiln; other hosts still see it
+  bool has_flows = false;  ///< in br-int, also after ovn-controller has stopped
   int boot = 1;
   Duration clock_skew{};
   int clock_us = 1000;  ///< monotonic, one more for each start of a unit

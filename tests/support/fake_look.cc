@@ -232,7 +232,11 @@ Fact FakeCluster::see(const HostName& name, const Look& look) {
     Fact operator()(const UpgradeLook& of) const { return see_upgrade(host, of); }
     Fact operator()(const PortsLook& of) const { return cluster.network_.ports(host.name, of); }
     Fact operator()(const ListenersLook&) const { return ListenersSeen{}; }
-    Fact operator()(const FlowsLook&) const {
+    Fact operator()(const StaleClientLook&) const { return Absent{}; }
+    Fact operator()(const FlowsLook& of) const {
+      if (host.running("ovs-vswitchd.service") && !of.every && !host.has_flows &&
+          !host.running("ovn-controller.service"))
+        return FlowsSeen{};
       return host.running("ovs-vswitchd.service") ? Fact(FlowsSeen{1, {"priority=0 actions=NORMAL"}, {}})
                                                   : Fact(Absent{});
     }

@@ -166,6 +166,14 @@ void FakeNetwork::run_northd() {
     static_cast<void>(nb.transact({ovsdb::Insert{"NB_Global", {}, std::nullopt, {}}}, random_));
   if (sb.table("SB_Global").empty())
     static_cast<void>(sb.transact({ovsdb::Insert{"SB_Global", {}, std::nullopt, {}}}, random_));
+  for (auto [data, table] : {std::pair(&nb, "NB_Global"), std::pair(&sb, "SB_Global")})
+    if (!column(data->table(table).begin()->second, "options").at("northd_internal_version"))
+      static_cast<void>(data->transact(
+          {ovsdb::Mutate{table,
+                         {},
+                         {{"options", "insert",
+                           Value::string_map({{"northd_internal_version", "25.03.0-20.41.0-77.6"}})}}}},
+          random_));
   ovsdb::Transaction bindings;
   for (const auto& [uuid, row] : nb.table("Logical_Switch_Port")) {
     const std::string name = column(row, "name").as_string().value_or("");
@@ -197,6 +205,7 @@ void FakeNetwork::run_controller(FakeHost& host) {
   const std::string ip = external_id(host, "ovn-encap-ip");
   if (id.empty() || type.empty() || ip.empty() || freeze_chassis) return;
   if (!knows_southbound(host)) return;
+  host.has_flows = true;
   register_chassis(host, id, type, ip);
   make_tunnels(host, id);
 }

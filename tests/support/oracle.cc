@@ -25,8 +25,8 @@ bool may_write(const std::string& path) {
          path == "/usr/local/bin/ovn-nbctl" || path == "/usr/local/bin/ovn-sbctl" ||
          path == "/usr/local/bin/ovn-trace" || path.starts_with("/var/cache/kiln/packages/") ||
          path == "/etc/apt/sources.list.d/kiln.list" || path == "/run/kiln-firewall" ||
-         path == "/usr/local/libexec/netavark/kiln" || path.starts_with("/usr/local/lib/kiln-podman/") ||
-         path.starts_with("/etc/containers/networks/");
+         path.starts_with("/run/kiln-paused-") || path == "/usr/local/libexec/netavark/kiln" ||
+         path.starts_with("/usr/local/lib/kiln-podman/") || path.starts_with("/etc/containers/networks/");
 }
 
 /// The ovn-remote that the transaction sets, or "".
@@ -96,8 +96,8 @@ void Oracle::check_file(const HostName& host, const std::string& path) {
   if (found != files.end() && found->second.content.ends_with("/etc/kiln/bgp-links links_down\n")) return;
   const bool data = path == kAppliedPath || path.ends_with(".pem") || path == resources::kSystemIdPath ||
                     path.starts_with("/var/cache/kiln/") || path == "/etc/kiln/provider/networks.json" ||
-                    path.ends_with("/loaded") || path.starts_with("/etc/kiln/podman/") ||
-                    path.starts_with("/usr/local/lib/kiln-podman/");
+                    path.ends_with("/loaded") || path.starts_with("/run/kiln-paused-") ||
+                    path.starts_with("/etc/kiln/podman/") || path.starts_with("/usr/local/lib/kiln-podman/");
   if (found != files.end() && !data && found->second.content.find(resources::kFileMark) == std::string::npos)
     report("a file of somebody else is overwritten or removed: " + host + ": " + path);
 }

@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "base/error.h"
-#include "checks/packets/frame.h"
 #include "checks/paths/first_hop.h"
 #include "checks/paths/forwarding.h"
 #include "checks/probes/probe.h"
 #include "checks/testbed/testbed.h"
+#include "network/frame.h"
 
 namespace kiln::checks {
 

@@ -4,8 +4,8 @@
 #include <cstdint>
 
 #include "base/text.h"
-#include "checks/packets/field_reader.h"
 #include "checks/probes/host.h"
+#include "network/field_reader.h"
 
 namespace kiln::checks {
 namespace {
@@ -34,7 +34,7 @@ std::string dns_query(const std::string& name, int type, std::uint16_t id) {
 }
 
 std::optional<Ip> default_gateway_in(std::string_view classless_routes) {
-  for (FieldReader in(classless_routes); !in.rest().empty();) {
+  for (network::FieldReader in(classless_routes); !in.rest().empty();) {
     const std::uint32_t length = in.number(1);
     in.take((length + 7) / 8);
     const Ip gateway = in.ip(false);
@@ -43,7 +43,7 @@ std::optional<Ip> default_gateway_in(std::string_view classless_routes) {
   return std::nullopt;
 }
 
-std::optional<Offer> read_dhcp_offer(FieldReader& in) {
+std::optional<Offer> read_dhcp_offer(network::FieldReader& in) {
   in.take(16);
   Offer offer{.address = in.ip(false)};
   in.take(216);
@@ -52,20 +52,20 @@ std::optional<Offer> read_dhcp_offer(FieldReader& in) {
   for (std::uint32_t code = in.number(1); code != 255 && in.whole(); code = in.number(1))
     if (code != 0) options[code] = in.take(in.number(1));
   if (from_bytes(options[53]) != 2) return std::nullopt;
-  if (options[3].size() >= 4) offer.gateway = FieldReader(options[3]).ip(false);
+  if (options[3].size() >= 4) offer.gateway = network::FieldReader(options[3]).ip(false);
   // Classless routes replace the routers (RFC 3442).
   if (!options[121].empty()) offer.gateway = default_gateway_in(options[121]);
-  if (options[26].size() == 2) offer.mtu = FieldReader(options[26]).port();
+  if (options[26].size() == 2) offer.mtu = network::FieldReader(options[26]).port();
   return offer;
 }
 
-std::optional<Offer> read_dhcpv6_advertisement(FieldReader& in) {
+std::optional<Offer> read_dhcpv6_advertisement(network::FieldReader& in) {
   if (in.number(1) != 2) return std::nullopt;
   in.take(3);
   Offer offer;
   while (in.whole() && !in.rest().empty()) {
     const std::uint32_t code = in.number(2);
-    FieldReader option(in.take(in.number(2)));
+    network::FieldReader option(in.take(in.number(2)));
     option.take(12);
     if (code == 3 && option.number(4) >> 16U == 5) offer.address = option.ip(true);
   }
@@ -73,7 +73,7 @@ std::optional<Offer> read_dhcpv6_advertisement(FieldReader& in) {
 }
 
 /// RFC 4861.
-std::optional<Offer> read_router_advertisement(FieldReader& in) {
+std::optional<Offer> read_router_advertisement(network::FieldReader& in) {
   Offer offer;
   offer.asks_for_dhcpv6 = (in.number(2) & 0x80U) != 0;
   offer.is_default_router = in.number(2) != 0;
@@ -82,7 +82,7 @@ std::optional<Offer> read_router_advertisement(FieldReader& in) {
     const std::uint32_t type = in.number(1);
     const std::size_t size = std::size_t{in.number(1)} * 8;
     if (size == 0) return std::nullopt;
-    FieldReader option(in.take(size - 2));
+    network::FieldReader option(in.take(size - 2));
     const std::uint32_t head = option.number(2);
     const std::uint32_t number = option.number(4);
     option.take(8);
@@ -93,7 +93,7 @@ std::optional<Offer> read_router_advertisement(FieldReader& in) {
   return offer;
 }
 
-void skip_dns_name(FieldReader& in) {
+void skip_dns_name(network::FieldReader& in) {
   for (std::uint32_t size = in.number(1); size != 0; size = in.number(1)) {
     in.take(size >= 0xc0 ? 1 : size);
     if (size >= 0xc0) return;
@@ -119,7 +119,7 @@ void write_setup_message(const Probe& probe, Mac mac, Frame& frame) {
 }
 
 std::optional<Offer> read_offer(Exchange exchange, std::string_view payload) {
-  FieldReader in(payload);
+  network::FieldReader in(payload);
   const std::optional<Offer> offer = exchange == Exchange::dhcp     ? read_dhcp_offer(in)
                                      : exchange == Exchange::dhcpv6 ? read_dhcpv6_advertisement(in)
                                                                     : read_router_advertisement(in);
@@ -127,7 +127,7 @@ std::optional<Offer> read_offer(Exchange exchange, std::string_view payload) {
 }
 
 std::vector<Ip> read_dns_answer(std::string_view payload) {
-  FieldReader in(payload);
+  network::FieldReader in(payload);
   in.take(6);
   const std::uint32_t count = in.number(2);
   in.take(4);
@@ -138,7 +138,7 @@ std::vector<Ip> read_dns_answer(std::string_view payload) {
     skip_dns_name(in);
     const int type = in.port();
     in.take(6);
-    FieldReader data(in.take(in.number(2)));
+    network::FieldReader data(in.take(in.number(2)));
     const Ip address = data.ip(type == kDnsAaaa);
     if ((type == kDnsA || type == kDnsAaaa) && data.whole()) addresses.push_back(address);
   }

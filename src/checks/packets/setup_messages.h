@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/ip.h"
-#include "checks/packets/frame.h"
 #include "checks/probes/probe.h"
+#include "network/frame.h"
 
 /// The messages of DHCP, router discovery and DNS, as far as a host needs them.
 

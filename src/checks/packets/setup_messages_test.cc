@@ -1,12 +1,11 @@
 #include "checks/packets/setup_messages.h"
+#include "network/field_reader.h"
 
 #include <gtest/gtest.h>
 
 #include <cstddef>
 #include <string>
 #include <vector>
-
-#include "checks/packets/field_reader.h"
 
 namespace kiln::checks {
 namespace {

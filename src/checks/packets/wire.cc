@@ -92,7 +92,7 @@ Result<> Wire::read_frames(Link& link, const Receive& receive) {
     const std::string_view bytes = rest.substr(kRecordHeaderSize, size);
     if (link.reflects)
       send(link.interface, bytes);
-    else if (const std::optional<Frame> frame = decode(bytes))
+    else if (const std::optional<Frame> frame = network::decode(bytes))
       receive(link.interface, *frame);
     rest.remove_prefix(kRecordHeaderSize + size);
   }

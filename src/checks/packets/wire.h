@@ -11,8 +11,9 @@
 #include <vector>
 
 #include "base/error.h"
-#include "checks/packets/frame.h"
 #include "checks/packets/openflow.h"
+#include "checks/probes/probe.h"
+#include "network/frame.h"
 #include "sandbox/control.h"
 
 namespace kiln::checks {

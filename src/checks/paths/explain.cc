@@ -20,11 +20,12 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "checks/packets/flow_edits.h"
-#include "checks/packets/frame.h"
 #include "checks/paths/first_hop.h"
 #include "checks/paths/network.h"
+#include "checks/probes/probe.h"
 #include "checks/testbed/adapt.h"
 #include "network/filters.h"
+#include "network/frame.h"
 #include "network/ports.h"
 #include "ovsdb/operation.h"
 

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "base/ip.h"
-#include "checks/packets/frame.h"
 #include "checks/paths/network.h"
 #include "checks/probes/probe.h"
+#include "network/frame.h"
 
 namespace kiln::checks {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <string>
 
-#include "checks/packets/frame.h"
 #include "checks/paths/forwarding.h"
 #include "checks/probes/probe.h"
+#include "network/frame.h"
 
 /// Replies whose fate depends on more than the rows. `request` is the packet as it has arrived at its target.
 /// The functions that return text give the cause, or "".

@@ -41,17 +41,6 @@ std::string Service::text() const {
   return std::string(to_string(protocol)) + (protocol == Protocol::icmp ? "" : '/' + std::to_string(port));
 }
 
-std::vector<std::pair<std::string, int>> Header::unusual(Protocol protocol) const {
-  std::vector<std::pair<std::string, int>> fields;
-  for (const auto& [name, member] :
-       {std::pair(protocol == Protocol::udp ? "udp.src" : "tcp.src", &Header::source_port),
-        std::pair("ip.dscp", &Header::dscp), std::pair("ip.ecn", &Header::ecn),
-        std::pair("ip.ttl", &Header::ttl), std::pair("ip6.label", &Header::flow_label),
-        std::pair("tcp.flags", &Header::tcp_flags)})
-    if (this->*member != Header().*member) fields.emplace_back(name, this->*member);
-  return fields;
-}
-
 std::string Probe::text(std::string_view arrow) const {
   const auto shown = [](const End& end) {
     return end.port.empty() ? end.ip.text() : end.port + " (" + end.ip.text() + ')';

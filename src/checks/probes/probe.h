@@ -10,13 +10,15 @@
 #include "base/diag.h"
 #include "base/ip.h"
 #include "base/uuid.h"
+#include "network/frame.h"
 #include "network/translations.h"
 
 /// A probe is one connection whose request and reply are sent as real packets.
 
 namespace kiln::checks {
 
-using network::Protocol;
+using network::Frame, network::Header, network::Protocol;
+using network::kBroadcast, network::kTcpAck, network::kTcpPush, network::kTcpSyn;
 
 struct Service {
   Protocol protocol = Protocol::icmp;
@@ -43,22 +45,6 @@ struct End {
 
 /// An address and port that NAT or a load balancer translates to the target.
 using Via = network::ServiceAddress;
-
-inline constexpr int kTcpSyn = 0x02, kTcpPush = 0x08, kTcpAck = 0x10;
-
-/// The header fields that a sender is free to choose. The reply uses the same values.
-struct Header {
-  int source_port = 0;  ///< 0: a new ephemeral port for each attempt
-  int dscp = 0;
-  int ecn = 0;
-  int ttl = 64;
-  int flow_label = 0;
-  int tcp_flags = kTcpSyn;
-
-  /// The fields that differ from these defaults, by their names in a match.
-  std::vector<std::pair<std::string, int>> unusual(Protocol protocol) const;
-  auto operator<=>(const Header&) const = default;
-};
 
 /// The conversation of a probe. All but the first are those by which a host configures itself.
 enum class Exchange { connection, dhcp, router_solicitation, dhcpv6, dns_a, dns_aaaa };

@@ -41,11 +41,7 @@ class SegmentFinder {
       if (segment == nullptr || !link.is_enabled() || (port != nullptr && port != link.router_port)) continue;
       segment->router_ports.insert(link.router_port->name());
       const int mtu = number_in<int>(link.router_port->option("gateway_mtu")).value_or(0);
-      std::set<Ip> hops;
-      // Only static routes count: the table has a placeholder for the routes that BGP learns.
-      for (const network::RoutingTable::Entry& route : routes.entries())
-        if (route.row != nullptr && route.port == link.router_port && route.next_hop)
-          hops.insert(*route.next_hop);
+      const std::set<Ip> hops = routes.next_hops_of(*link.router_port);
       for (const std::string& chassis : gateway.candidates)
         add_user(*segment, *link.on, chassis, gateway.active.value_or(chassis) == chassis, hops, mtu);
       if (const auto active = segment->users.find(gateway.active.value_or(""));

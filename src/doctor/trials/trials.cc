@@ -123,7 +123,7 @@ void run_trials(const RunInput& desired, const Facts& facts, bool sends_packets,
   std::vector<TrialResult> results{{try_processes},         {try_port_filters, true}, {try_transactions},
                                    {try_datapaths},         {try_tunnels, true},      {try_ipsec},
                                    {try_interfaces},        {try_uplinks, true},      {try_provider, true},
-                                   {try_ping_checks, true}, {try_client_handshakes}};
+                                   {try_ping_checks, true}, {try_client_handshakes},  {try_stale_gateways}};
   std::erase_if(results, [&](const TrialResult& result) { return result.needs_packets && !sends_packets; });
   engine::IgnoredEvents no_progress;  // a test that fails does not make its host unreachable
   engine::Seams quiet{seams.transport, seams.clock, seams.random, no_progress};

@@ -51,6 +51,7 @@ std::vector<Examination> try_tunnels(const TrialInput& input);
 std::vector<Examination> try_ipsec(const TrialInput& input);
 std::vector<Examination> try_interfaces(const TrialInput& input);
 std::vector<Examination> try_uplinks(const TrialInput& input);
+std::vector<Examination> try_stale_gateways(const TrialInput& input);
 std::vector<Examination> try_provider(const TrialInput& input);
 std::vector<Examination> try_ping_checks(const TrialInput& input);
 

@@ -18,6 +18,7 @@
 #include "network/ports.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/shared_list.h"
 
 // The check `uplinks`: each chassis that uses a physical network, standby gateways included, resolves its
 // next hops there. Only the active gateway sends from a router's MAC address, because switches learn it.
@@ -97,8 +98,7 @@ class UplinkTrial {
   /// Nothing if the node cannot send there. The check `works` reports a missing mapping.
   std::optional<Injection> injection(const Segment& segment, const HostName& host,
                                      const Segment::User& user) {
-    const ovsdb::Value* ids = resources::switch_external_ids(context_.facts, host);
-    if (!ready_.contains(host) || ids == nullptr) return std::nullopt;
+    if (!ready_.contains(host)) return std::nullopt;
     const auto* interfaces = context_.facts.seen<RowsSeen>(host, resources::interfaces_look());
     for (const auto& [uuid, row] : interfaces->rows())
       if (const std::string& type = text_in(row, "type"); type == "dpdk" || type.starts_with("afxdp")) {
@@ -106,19 +106,13 @@ class UplinkTrial {
                                ", whose ports bypass the kernel");
         return std::nullopt;
       }
-    const std::string key = "ovn-bridge-mappings";
-    for (const std::string& mapping :
-         split(ids->at(key + '-' + host).value_or(ids->at(key).value_or("")), ',')) {
-      if (!mapping.starts_with(segment.physnet + ':')) continue;
-      Injection at{host, mapping.substr(segment.physnet.size() + 1)};
-      if (const auto patch = interfaces->names().find("patch-" + user.localnet + "-to-br-int");
-          patch != interfaces->names().end())
-        if (const auto ofport = column(interfaces->rows().at(patch->second), "ofport").as_integer();
-            ofport > 0)
-          at.in_port = std::to_string(*ofport);
-      return at;
-    }
-    return std::nullopt;
+    Injection at{host, resources::mapped_bridge(context_.facts, host, segment.physnet)};
+    if (at.bridge.empty()) return std::nullopt;
+    if (const auto patch = interfaces->names().find("patch-" + user.localnet + "-to-br-int");
+        patch != interfaces->names().end())
+      if (const auto ofport = column(interfaces->rows().at(patch->second), "ofport").as_integer(); ofport > 0)
+        at.in_port = std::to_string(*ofport);
+    return at;
   }
 
   SegmentProbes add_probes(const Segment& segment) {

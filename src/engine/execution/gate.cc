@@ -5,10 +5,12 @@
 #include "base/text.h"
 #include "engine/execution/quorum.h"
 #include "engine/execution/verdict.h"
+#include "health/gateway_state.h"
 #include "health/works.h"
 #include "pki/certificate.h"
 #include "resources/bgp/seen.h"
 #include "resources/central/central.h"
+#include "resources/central/client_reset.h"
 #include "resources/central/rollout.h"
 #include "resources/daemon_status.h"
 #include "resources/ovs/rows.h"
@@ -126,6 +128,16 @@ struct ProbesOf {
   }
   std::vector<Probe> operator()(const RelayConnected& wait) const {
     return {{host, RelayLook{wait.address}}};
+  }
+  std::vector<Probe> operator()(const GatewayWorks& wait) const { return health::gateway_probes(host, wait); }
+  std::vector<Probe> operator()(const BfdDown&) const {
+    return {{kCluster, health::bfd_status_look(Database::northbound)}};
+  }
+  std::vector<Probe> operator()(const NorthdWrote& wait) const {
+    return {{kCluster, resources::northd_trace_look(wait.database)}};
+  }
+  std::vector<Probe> operator()(const ClientAccepts& wait) const {
+    return {{host, StaleClientLook{wait.daemon, wait.database}}};
   }
   std::vector<Probe> operator()(const PackagesFree&) const { return {{host, PackagesLockLook{}}}; }
   std::vector<Probe> operator()(const PortsReached& wait) const {
@@ -422,6 +434,33 @@ struct GateJudge {
     const std::string problem = resources::relay_problem(state, wait.rbac);
     return problem.empty() ? holds("connected")
                            : not_yet("the relay " + problem + "; see `journalctl -u kiln-relay` on " + host);
+  }
+
+  Verdict operator()(const GatewayWorks& wait) const {
+    const std::string why = health::why_gateway_fails(host, wait, facts);
+    return why.empty() ? holds("it works") : not_yet(why);
+  }
+
+  Verdict operator()(const BfdDown& wait) const {
+    const RowsLook look = health::bfd_status_look(Database::northbound);
+    const auto* sessions = facts.seen<RowsSeen>(kCluster, look);
+    if (!sessions) return not_seen(kCluster, look, facts, "OVN_Northbound does not exist");
+    for (const auto& [uuid, row] : sessions->rows())
+      if (text_in(row, "status") == "up" && std::ranges::count(wait.ports, text_in(row, "logical_port")) > 0)
+        return not_yet("the session with " + text_in(row, "dst_ip") + " is up");
+    return holds("down");
+  }
+
+  Verdict operator()(const NorthdWrote& wait) const {
+    if (resources::has_northd_written(facts, wait.database)) return holds("written");
+    return not_yet(facts.unknown(kCluster, resources::northd_trace_look(wait.database)).value_or("not yet"));
+  }
+
+  Verdict operator()(const ClientAccepts& wait) const {
+    const StaleClientLook look{wait.daemon, wait.database};
+    return facts.absent(host, look)
+               ? holds("accepted")
+               : not_yet(facts.unknown(host, look).value_or("it rejects the database as stale"));
   }
 
   Verdict operator()(const PackagesFree&) const {

@@ -94,6 +94,9 @@ struct EventOf {
   SecurityEvent operator()(const ConvertDatabase& act) const {
     return cluster("cluster_convert", act.database);
   }
+  SecurityEvent operator()(const StopChassis&) const {
+    return (*this)(UnitAction{"ovn-controller.service", UnitVerb::stop});
+  }
   SecurityEvent operator()(const Reboot&) const { return {"SYS", "sys_restart", {{"node", step.host}}}; }
   SecurityEvent operator()(const RetireDatabase& act) const {
     return cluster("database_retire", act.database);

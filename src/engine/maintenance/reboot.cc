@@ -7,8 +7,10 @@
 #include "engine/converge.h"
 #include "engine/maintenance/maintenance.h"
 #include "engine/observation/defaults.h"
+#include "engine/observation/observe_more.h"
 #include "engine/safety/safeguards.h"
 #include "engine/safety/turn.h"
+#include "health/live_network.h"
 
 namespace kiln::engine {
 
@@ -19,6 +21,10 @@ std::expected<RebootReport, Refusal> reboot_nodes(const Scope& scope, const RunI
   auto planned = plan_for(desired, session, observer);
   if (!planned) return std::unexpected(std::move(planned.error()));
   const auto make_plan = [&] {
+    if (desired.mode() != Mode::chassis)
+      observe_more(*planned, health::binding_probes(), session.seams(), session.limits());
+    observe_more(*planned, planner::reboot_probes(desired, planned->facts, scope), session.seams(),
+                 session.limits());
     // Rows that are as an earlier release wrote them work.
     const std::size_t outdated =
         outdated_rows(planned->plan, planned->desired, planned->facts, session.seams().random).size();

@@ -21,6 +21,7 @@
 #include "resources/ids.h"
 #include "resources/nb/global_options.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/placement.h"
 #include "resources/resources.h"
 #include "resources/rows/owned.h"
@@ -98,14 +99,16 @@ std::set<ResourceId> fit_defaults(RunInput& desired, const Facts& facts, Diags& 
 std::set<ResourceId> outdated_rows(const Plan& plan, const RunInput& desired, const Facts& facts,
                                    Random& random) {
   const int applied = applied_defaults(read_run_records(global_key_in(facts, desired, kRunsKey)));
-  if (plan.changes.empty() || applied >= desired.newest_default) return {};
+  std::set<ResourceId> rows;
+  for (const Change& change : plan.changes)
+    if (resources::only_deletes_leftover_flows(change)) rows.insert(change.id);
+  if (plan.changes.empty() || applied >= desired.newest_default) return rows;
   RunInput earlier = desired;
   config::use_earlier_defaults(earlier, applied);
   Diags reported_by_caller;
   keep_addresses(earlier, facts, reported_by_caller);
   fit_defaults(earlier, facts, reported_by_caller);
   const Result<Plan> then = planner::make_plan_without_id(earlier, facts, random);
-  std::set<ResourceId> rows;
   for (const Change& change : plan.changes)
     if (then && catalog::find_row_kind(change.id.kind) != nullptr && then->find_change(change.id) == nullptr)
       rows.insert(change.id);

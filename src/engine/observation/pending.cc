@@ -34,6 +34,17 @@ std::string first_and_count(const std::vector<std::string>& texts) {
   return texts.front() + (more == 0 ? "" : "; and " + std::to_string(more) + " more");
 }
 
+std::string outdated_note(const std::set<ResourceId>& outdated) {
+  std::vector<HostName> drained;
+  for (const ResourceId& id : outdated)
+    if (id.kind == kChassisKind) drained.push_back(id.name);
+  std::vector<std::string> parts;
+  if (const std::size_t rows = outdated.size() - drained.size(); rows > 0)
+    parts.push_back("this version of kiln has new defaults for " + count_of(rows, "row", "rows"));
+  if (!drained.empty()) parts.push_back("flows from before the drain are left on " + hosts_in_short(drained));
+  return parts.empty() ? "" : join(parts, ", and ") + ": review them with `kiln plan`, then run `kiln apply`";
+}
+
 }  // namespace
 
 std::vector<Probe> plan_probes(const RunInput& desired) {
@@ -79,10 +90,7 @@ Pending pending(const RunInput& desired, const Facts& facts, Random& random, con
   const std::map<HostName, std::string> silent = silent_nodes(desired, facts);
   for (const auto& [name, why] : silent) pending.unseen.push_back(name);
   const std::set<ResourceId> outdated = outdated_rows(*plan, desired, facts, random);
-  if (!outdated.empty())
-    pending.outdated = "this version of kiln has new defaults for " +
-                       count_of(outdated.size(), "row", "rows") +
-                       ": review them with `kiln plan`, then run `kiln apply`";
+  pending.outdated = outdated_note(outdated);
   for (const Change& change : plan->changes) {
     if (outdated.contains(change.id)) continue;
     if (resources::is_only_commit(change)) continue;  // a new one need not change anything

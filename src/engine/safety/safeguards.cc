@@ -151,7 +151,7 @@ bool waits_for_members(const Plan& plan) {
 
 const Change* refused_change(const Plan& plan) {
   const auto found = std::ranges::find_if(plan.changes, [](const Change& change) {
-    return change.is_put_off(Reason::seems_lost) || change.is_put_off(Reason::cannot_sign);
+    return !change.waits && (change.is_put_off(Reason::seems_lost) || change.is_put_off(Reason::cannot_sign));
   });
   return found == plan.changes.end() ? nullptr : &*found;
 }

@@ -108,6 +108,7 @@ class WatchPass {
     wanted_ = load_watched(checkout_, keys[resources::kCommitKey], keys[resources::kCommitPatchesKey],
                            applied_defaults(read_run_records(keys[kRunsKey])), barred, watcher_, watched_);
     if (!wanted_) return {};
+    wanted_->options.keeps_leftover_flows = true;
     // From here the files are of a commit that somebody has approved.
     watched_.commit = wanted_->revision;
     memory_.turn_to(watched_.commit);

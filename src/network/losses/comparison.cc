@@ -34,8 +34,10 @@ Comparison::Comparison(const Version& earlier, const Version& later_version, con
       }
   add_referrers(kinds);
   have_chassis_changed_ =
-      !usage.stopped.empty() || std::ranges::any_of(before.environment.chassis, [&](const auto& named) {
-        return named.second.physnets != after.environment.chassis.at(named.first).physnets;
+      !usage.stopped.empty() || !usage.interrupted.empty() ||
+      std::ranges::any_of(before.environment.chassis, [&](const auto& named) {
+        const Chassis& next = after.environment.chassis.at(named.first);
+        return named.second.physnets != next.physnets || named.second.exists != next.exists;
       });
 }
 
@@ -271,12 +273,6 @@ bool is_mapped(const Version& version, const Row& on, const std::string& chassis
   const auto found = known.chassis.find(chassis);
   if (localnets.empty() || found != known.chassis.end()) return localnets.empty() || maps(*found);
   return !known.has_all_chassis || std::ranges::any_of(known.chassis, maps);
-}
-
-bool is_for_bgp(const Row& row) {
-  const std::string_view key = row.marked_key();
-  return key.starts_with("bgp.") || (row.kind == &catalog::logical_router() &&
-                                     (key.starts_with("uplink.") || key.starts_with("fallback.")));
 }
 
 Losses find_losses(const Version& before, const Version& after, const Usage& usage) {

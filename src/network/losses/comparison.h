@@ -96,8 +96,6 @@ class Comparison {
 std::set<std::string> physical_networks_of(const Model& model, const Row& on);
 /// False if the switch has a physical network that the chassis is known not to map. "" is any chassis.
 bool is_mapped(const Version& version, const Row& on, const std::string& chassis);
-/// True for the routers and switches that kiln generates for BGP, and updates along with the nodes.
-bool is_for_bgp(const Row& row);
 
 void add_port_losses(Comparison& comparison);
 void add_node_losses(Comparison& comparison);

@@ -35,7 +35,10 @@ struct Usage {
   std::set<std::string> workload_ports = {};  ///< the keys of the ports that kiln gives a guest
   /// The nodes whose chassis stops, with the verb for it: "draining".
   std::map<std::string, std::string> stopped = {};
-  std::set<std::string> removed = {};  ///< those of them that do not come back
+  std::set<std::string> removed = {};      ///< those of them that do not come back
+  std::set<std::string> interrupted = {};  ///< the nodes that may forward nothing for a moment
+  /// Why a gateway of the earlier version cannot work on a chassis, now or after the changes there; or "".
+  std::function<std::string(const Gateway& gateway, const std::string& chassis, bool is_later)> fault_on = {};
 };
 
 /// Rows and chassis. In `environment`, a chassis exists only if it runs.
@@ -48,7 +51,7 @@ struct Version {
 /// Changes that must not be made, or not yet.
 struct Harm {
   std::vector<const Row*> rows;  ///< of either version
-  std::string node;              ///< that must keep its chassis, or ""
+  std::string node;              ///< that must not be stopped, started or interrupted, or ""
   std::string why;
   std::string subject = {};  ///< of a loss whose acceptance allows them, or ""
 };
@@ -57,6 +60,7 @@ struct Harm {
 struct GatewayMove {
   std::vector<const Row*> rows;
   std::string to;
+  Uuid gateway = {};  ///< its row in the earlier version
 };
 
 struct Losses {

@@ -22,15 +22,6 @@
 namespace kiln::network {
 namespace {
 
-/// The links through which a gateway reaches the outside.
-std::vector<const Link*> outer_links(const Model& model, const Gateway& gateway) {
-  std::vector<const Link*> links;
-  for (const Link& link : model.links_of(*gateway.router))
-    if (gateway.port == nullptr ? !model.localnets_of(*link.on).empty() : link.router_port == gateway.port)
-      links.push_back(&link);
-  return links;
-}
-
 /// Why the gateway cannot work on a chassis that runs, or "".
 std::string fault_of(const Version& version, const Gateway& gateway, const std::string& chassis) {
   for (const Link* link : outer_links(version.model, gateway))
@@ -40,14 +31,22 @@ std::string fault_of(const Version& version, const Gateway& gateway, const std::
   return "";
 }
 
+bool runs(const Version& version, const std::string& chassis) {
+  const auto found = version.environment.chassis.find(chassis);
+  return found == version.environment.chassis.end() ? !version.environment.has_all_chassis
+                                                    : found->second.exists;
+}
+
+std::optional<std::string> first_chassis(const Gateway& gateway, const auto& is_fit) {
+  for (const Candidate& candidate : gateway.candidates)
+    if (is_fit(candidate.chassis)) return candidate.chassis;
+  return std::nullopt;
+}
+
 /// The chassis that OVN chooses, or "".
 std::string first_running(const Version& version, const Gateway& gateway) {
-  const Environment& known = version.environment;
-  for (const std::string& name : gateway.chassis())
-    if (const auto found = known.chassis.find(name);
-        found == known.chassis.end() ? !known.has_all_chassis : found->second.exists)
-      return name;
-  return "";
+  return first_chassis(gateway, [&](const std::string& chassis) { return runs(version, chassis); })
+      .value_or("");
 }
 
 /// The rows that say where a gateway runs.
@@ -171,7 +170,6 @@ class RouterLosses {
         (gateway.port == nullptr ? "gateway router "
                                  : "gateway port " + gateway.port->name() + " of router ") +
         old_.name();
-    const std::string listed = name + (old_.manager() == Manager::configuration ? "" : " (unmanaged)");
     const std::vector<Uuid> path{gateway.row().uuid};
     const std::optional<Gateway> next = next_gateway(gateway);
     if (!next) {
@@ -190,36 +188,85 @@ class RouterLosses {
                      (is_last && gateway.port != nullptr ? " (its last gateway)" : ""));
       return;
     }
-    const std::string successor = first_running(to_.after, *next);
+    check_placement(gateway, *next, active, name, seen.has_value());
+  }
+
+  /// Why a chassis that runs cannot take the gateway after the plan, or "".
+  std::string later_fault(const Gateway& gateway, const Gateway& next, const std::string& chassis) const {
+    const std::string fault = fault_of(to_.after, next, chassis);
+    return fault.empty() ? to_.usage.fault_on(gateway, chassis, true) : fault;
+  }
+
+  /// Why no chassis but the active one can carry the gateway, or "". It is also "" if the gateway has no
+  /// other.
+  std::string why_alone(const Gateway& gateway, const Gateway& next, const std::string& active) const {
+    std::string why;
+    for (const std::string& other : next.chassis()) {
+      if (other == active) continue;
+      why = runs(to_.after, other) ? later_fault(gateway, next, other) : "no chassis runs on " + other;
+      if (why.empty()) break;
+    }
+    return why;
+  }
+
+  /// The gateway remains. Like a quorum, it must not lose its last working chassis while it has others.
+  void check_placement(const Gateway& gateway, const Gateway& next, std::string active,
+                       const std::string& name, bool is_seen) {
+    const auto works = [&](const std::string& chassis) {
+      return runs(to_.before, chassis) && to_.usage.fault_on(gateway, chassis, false).empty();
+    };
+    const auto will_work = [&](const std::string& chassis) {
+      return runs(to_.after, chassis) && later_fault(gateway, next, chassis).empty();
+    };
+    std::string successor = first_running(to_.after, next);
+    // With BGP, a chassis without a session passes the traffic on to the next.
+    if (uses_bgp(to_.before.model, gateway) && !works(active))
+      active = first_chassis(gateway, works).value_or(active);
+    if (uses_bgp(to_.after.model, next)) successor = first_chassis(next, will_work).value_or(successor);
     const bool is_stopped = to_.usage.stopped.contains(active);
     const std::string stop = is_stopped ? to_.usage.stopped.at(active) + ' ' + active : "";
     // A standby that is active stays so while the one before it is down.
-    if (!is_stopped && next->chassis() == gateway.chassis() && successor != active &&
-        successor == first_running(to_.before, gateway))
-      return;
+    if (!is_stopped && next.chassis() == gateway.chassis() && successor == first_running(to_.before, gateway))
+      successor = active;
     std::vector<const Row*> rows;
     add_placement(to_.before.model, gateway, rows);
-    add_placement(to_.after.model, *next, rows);
-    const std::string fault =
-        successor.empty() ? why_no_chassis(*next) : fault_of(to_.after, *next, successor);
+    add_placement(to_.after.model, next, rows);
+    const std::string listed = name + (old_.manager() == Manager::configuration ? "" : " (unmanaged)");
     if (is_stopped && successor.empty())
       to_.list(stop + " stops the last chassis of", "gateway", listed);
     else if (is_stopped)
       to_.list(stop + " moves", "active gateway", listed + " to " + successor);
+    std::string fault = successor.empty() ? why_no_chassis(next) : fault_of(to_.after, next, successor);
+    // A gateway with a known fault is not protected, so that a repair never waits.
+    const bool is_sound = to_.usage.fault_on(gateway, active, false).empty();
+    if (fault.empty() && is_sound && successor != active)
+      fault = to_.usage.fault_on(gateway, successor, true);
+    if (fault.empty() && is_sound && successor == active && to_.usage.interrupted.contains(active))
+      if (const std::string why = why_alone(gateway, next, active); !why.empty())
+        return hold({}, active, fmt::format("the plan may interrupt {}, and {}", active, why), name, active);
     if (fault.empty()) {
-      if (successor != active) to_.found.moves.push_back({std::move(rows), successor});
+      if (successor != active) to_.found.moves.push_back({std::move(rows), successor, gateway.row().uuid});
       return;
     }
     const bool is_last =
-        successor.empty() && (next->candidates.empty() || std::ranges::count(next->chassis(), active) > 0);
+        successor.empty() && (next.candidates.empty() || std::ranges::count(next.chassis(), active) > 0);
     const bool is_planned_stop = is_stopped && is_last && !to_.usage.removed.contains(active);
-    to_.lose(subject_, "its last working gateway",
-             is_stopped && is_last ? stop + " stops its last chassis" : fault,
-             is_planned_stop || !seen ? std::vector<Uuid>() : path);
-    if (!is_last && successor != active)
-      to_.found.harms.push_back({std::move(rows), is_stopped ? active : "",
-                                 fmt::format("{} works on {}, and would stop: {}", name, active, fault),
-                                 subject_});
+    if (is_stopped && is_last) fault = stop + " stops its last chassis";
+    const bool is_held = is_last ? is_stopped && is_sound && next.candidates.size() > 1 : successor != active;
+    const bool starts = !successor.empty() && !runs(to_.before, successor);
+    if (is_held)
+      hold(std::move(rows), is_stopped ? active : starts ? successor : "", fault, name, active);
+    else
+      to_.lose(subject_, "its last working gateway", fault);
+    if (!is_planned_stop && is_seen) to_.found.all.back().paths = {{gateway.row().uuid}};
+  }
+
+  void hold(std::vector<const Row*> rows, std::string node, const std::string& fault, const std::string& name,
+            const std::string& active) {
+    to_.lose(subject_, "its last working gateway", fault);
+    to_.found.harms.push_back({std::move(rows), std::move(node),
+                               fmt::format("{} works on {}, and would stop: {}", name, active, fault),
+                               subject_});
   }
 
   void check_link(const Link& link) {

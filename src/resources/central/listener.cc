@@ -3,6 +3,7 @@
 #include "pki/subject.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
+#include "resources/central/client_reset.h"
 #include "resources/central/listen_target.h"
 #include "resources/central/rbac.h"
 #include "resources/context.h"
@@ -35,6 +36,7 @@ class Listener : public Resource {
       if (column(rows->rows().at(*uuid), "role").as_string() == kChassisRole)
         target_ = listen_target(context, database, ListenerRole::chassis);
     needs_ = context.needs_of_members(database, "all members join before clients can connect");
+    for (Need& need : needs_of_pauses(context, database, "write")) needs_.push_back(std::move(need));
     for (const NodeSpec* central : context.nodes_with("central")) {
       if (context.facts.unknown(central->name, DatabaseFileLook{database}) ||
           context.memberships.at(database).put_off.contains(central->name))
@@ -100,7 +102,7 @@ class Listener : public Resource {
 
  private:
   RowsLook connections() const { return connections_look(database_); }
-  RowsLook global() const { return {database_, global_table(database_), {"connections", "options"}}; }
+  RowsLook global() const { return northd_trace_look(database_); }
 
   /// ovsdb(7): "ptcp:6641", "pssl:6641:[::]".
   bool has_our_port(const std::string& target) const {

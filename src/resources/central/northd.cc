@@ -2,6 +2,7 @@
 
 #include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
+#include "resources/central/client_reset.h"
 #include "resources/central/rbac.h"
 #include "resources/central/upgrade.h"
 #include "resources/context.h"
@@ -109,6 +110,7 @@ class Northd : public Resource {
     needs_.push_back({listener_id(Database::southbound), "the database must accept TLS connections first"});
     needs_.push_back(
         {certificate_id(node.name, kNorthdName), "the database connection needs a client certificate"});
+    for (Need& need : needs_of_client(node.name, kNorthdName, "run")) needs_.push_back(std::move(need));
   }
 
   std::vector<Probe> probes() const override {

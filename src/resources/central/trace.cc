@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "model/silence.h"
+#include "resources/central/client_reset.h"
 #include "resources/context.h"
 #include "resources/host/mark.h"
 #include "resources/nb/roster.h"
@@ -26,15 +27,9 @@ std::string told_chassis(const Context& context) {
     if (holds_member(context, name, Database::northbound) ||
         holds_member(context, name, Database::southbound))
       return "";
-  for (const NodeSpec* node : context.desired.nodes_in_file_order()) {
-    const auto* options = context.facts.seen<FileSeen>(node->name, FileLook{controller_environment_path()});
-    const bool ours =
-        options && options->content.find(file_mark(context.desired.cluster.name)) != std::string::npos;
-    const ovsdb::Value* ids = switch_external_ids(context.facts, node->name);
-    if (!ours || !ids || ids->at(kCentralsKey) == kOfOthers) continue;
-    const auto remote = ids->at("ovn-remote");
-    if (remote && !remote->empty()) return node->name + " is a chassis of the databases at " + *remote;
-  }
+  for (const NodeSpec* node : context.desired.nodes_in_file_order())
+    if (const std::string remote = own_remote_of(context, node->name); !remote.empty())
+      return node->name + " is a chassis of the databases at " + remote;
   return "";
 }
 
@@ -51,9 +46,18 @@ std::string remembered_member(const Context& context, Database database) {
 
 }  // namespace
 
+std::string own_remote_of(const Context& context, const HostName& node) {
+  const auto* options = context.facts.seen<FileSeen>(node, FileLook{controller_environment_path()});
+  const bool ours =
+      options && options->content.find(file_mark(context.desired.cluster.name)) != std::string::npos;
+  const ovsdb::Value* ids = switch_external_ids(context.facts, node);
+  return !ours || !ids || ids->at(kCentralsKey) == kOfOthers ? "" : ids->at("ovn-remote").value_or("");
+}
+
 std::string trace_of(const Context& context, Database database) {
   std::string trace = remembered_member(context, database);
   if (trace.empty()) trace = told_chassis(context);
+  if (trace.empty() && database == Database::northbound) trace = trace_of_use(context, database);
   if (trace.empty() && database == Database::northbound && !roster(context.facts).empty())
     trace = "the database is being served, but no configured node has a database file";
   return trace;

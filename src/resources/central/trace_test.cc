@@ -42,11 +42,13 @@ bool is_refused(Bench& bench, const ResourceId& id) {
 TEST(Trace, of_a_chassis_that_was_told_of_databases) {
   Bench bench = bare();
   see_chassis(bench, "n2", {{"ovn-remote", kElsewhere}});
-  EXPECT_EQ(bench.steps(kNb),
-            "refused: no new OVN_Northbound is created, because this deployment already has one: n2 is a "
-            "chassis of the databases at ssl:192.0.2.1:6642; add the nodes that hold the database back to "
-            "the configuration (an included file may be missing); if the old deployment is gone for good, "
-            "for example because its hosts were reinstalled, run `kiln apply --new-database`");
+  EXPECT_EQ(
+      bench.steps(kNb),
+      "refused: no new OVN_Northbound is created, because this deployment had one before: n2 is a "
+      "chassis of the databases at ssl:192.0.2.1:6642; if a node that holds the database is missing from "
+      "the configuration, add it back (an included file may be missing). If the database files are lost, "
+      "so are all rows that the configuration does not have: run `kiln restore` with a backup. Without a "
+      "backup, run `kiln apply --new-database`");
   EXPECT_TRUE(is_refused(bench, kSb));
   bench.desired.options.new_database = true;
   EXPECT_FALSE(is_refused(bench, kNb));

@@ -7,9 +7,11 @@
 #include "resources/kinds.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/bridge_ports.h"
+#include "resources/ovs/chassis_options.h"
 #include "resources/ovs/plugged.h"
 #include "resources/ovs/port_columns.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/shared_list.h"
 #include "resources/ovs/unwanted_bridge.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
@@ -37,6 +39,10 @@ class Bridge : public Resource {
     needs_.push_back({openvswitch_id(host()), "Open vSwitch must be running to create the bridge"});
     if (context.facts.seen(host(), FileLook{kGuardPath}))
       needs_.push_back({guard_id(host()), "an earlier rollback timer would undo the change"});
+    if (const std::string mapped = mapped_bridge(context.facts, host(), spec_.physnet);
+        !spec_.physnet.empty() &&
+        std::ranges::count(holders_of_port(context.facts), mapped, &Holder::name) > 0)
+      mappings_ = write_bridge_mappings(context, node);
     for (const auto& [name, row] : unwanted_bridges(context, node)) {
       if (!hands_over(context.facts, host(), row, spec_)) continue;
       before_.push_back(name);
@@ -51,6 +57,7 @@ class Bridge : public Resource {
     std::vector<Probe> probes = {{host(), bridges_look()}, {host(), ports_look()}};
     if (integration_) return probes;  // the file gives it no address
     probes.push_back({host(), interfaces_look()});
+    probes.push_back({host(), open_vswitch_look()});
     probes.push_back({host(), HostLook{}});
     probes.push_back({host(), UnitLook{unit()}});
     probes.push_back({host(), FileLook{unit_path(unit())}});
@@ -119,6 +126,7 @@ class Bridge : public Resource {
     ovsdb::Transaction transaction = row_operations(change, facts);
     if (change.touches("mtu") || (spec_.mtu && !transaction.empty()))
       set_mtu(facts, host(), spec_, transaction);
+    transaction.insert(transaction.end(), mappings_.begin(), mappings_.end());
     const bool told = !transaction.empty();
     if (told) rows.actions.push_back(Transact{Database::open_vswitch, std::move(transaction)});
     // The rows may be there and the daemon not have made the link yet, if kiln was killed in between.
@@ -464,6 +472,7 @@ class Bridge : public Resource {
   bool adopts_;
   bool switch_stopped_;              ///< the bridge may exist, but its rows cannot be read
   std::vector<std::string> before_;  ///< bridges out of the file that have its port or address
+  ovsdb::Transaction mappings_;      ///< if its physical network comes along with its port
 };
 
 }  // namespace

@@ -1,9 +1,11 @@
 #include "base/address.h"
 #include "base/text.h"
 #include "pki/certificate.h"
+#include "resources/central/client_reset.h"
 #include "resources/central/firewall.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
+#include "resources/daemon_status.h"
 #include "resources/host/authority.h"
 #include "resources/kinds.h"
 #include "resources/ovs/cms_options.h"
@@ -57,6 +59,7 @@ class Chassis : public Resource {
         places_(node.places),
         daemon_(controller_daemon(context, node)),
         registered_{node.name, node.encap_ips(), node.encap.types},
+        stop_(stop_chassis(context.facts, node)),
         foreign_centrals_(context) {
     const std::string before = external_id(context.facts, "ovn-remote");
     ChassisRemotes remotes = chassis_remotes(context, node, before);
@@ -94,6 +97,10 @@ class Chassis : public Resource {
     needs_.push_back({bridge_id(node.name, "br-int"), "ovn-controller needs the integration bridge"});
     for (const auto& [name, bridge] : node.bridges)
       needs_.push_back({bridge_id(node.name, name), "the tunnel endpoint must exist first"});
+    for (Need& need : needs_of_client(node.name, kControllerName, "run")) needs_.push_back(std::move(need));
+    const auto* flows = context.facts.seen<FlowsSeen>(host(), FlowsLook{kIntegrationBridge});
+    has_leftover_flows_ = node.drained() && !context.options.keeps_leftover_flows && flows != nullptr &&
+                          flows->count > 0 && !is_active(context.facts, host(), kControllerUnit);
     if (node.drained())
       for (ResourceId& workload : unwanted_workloads(context, node.name))
         if (moves(workload, context.desired))
@@ -105,6 +112,7 @@ class Chassis : public Resource {
     probes.push_back({host(), UnitLook{kHostUnit}});
     probes.push_back({host(), open_vswitch_look()});
     probes.push_back({host(), CardLook{}});
+    if (daemon_.drained) probes.push_back({host(), FlowsLook{kIntegrationBridge}});
     if (!own_.ca_cert.empty()) probes.push_back({host(), FileLook{own_.ca_cert}});
     foreign_centrals_.add_probes(host(), probes);
     if (foreign_centrals_.empty())
@@ -118,6 +126,7 @@ class Chassis : public Resource {
     add_unit_wanted(state, kHostUnit);
     for (const auto& [key, value] : keys_) state[kKeyPrefix + key] = compared(value);
     if (card_) state[kCard] = *card_;
+    if (has_leftover_flows_) state[kLeftoverFlows] = std::string("none");
     if (!new_hostname_.empty()) state[kRegisteredHostname] = new_hostname_;
     if (foreign_centrals_.empty())
       state[kSouthbound] = std::string(daemon_.drained ? "not registered" : "registered");
@@ -134,6 +143,10 @@ class Chassis : public Resource {
     if (auto why = facts.unknown(host(), FileLook{own_.ca_cert}); why && !own_.ca_cert.empty())
       return Unknown{*why};
     if (!daemon_.drained && runs_with_own_files(facts)) state[daemon_.arguments_path()] = daemon_.arguments;
+    if (auto why = facts.unknown(host(), FlowsLook{kIntegrationBridge});
+        why && daemon_.drained && !is_active(facts, host(), kControllerUnit))
+      return Unknown{*why};
+    if (has_leftover_flows_) state[kLeftoverFlows] = std::string("left from before the drain");
     bool told = false;
     if (const ovsdb::Value* external_ids = switch_external_ids(facts, host())) {
       for (const auto& [key, value] : keys_)
@@ -169,7 +182,7 @@ class Chassis : public Resource {
     const bool leaves = moves_ && change.touches(kRemoteAttribute);
     Step leave = make_step(change, "leave",
                            "stop ovn-controller to unregister it from its previous southbound database");
-    if (leaves) leave.actions.push_back(UnitAction{kControllerUnit, UnitVerb::stop});
+    if (leaves) leave.actions.push_back(stop_);
     leave.risk = Risk::data_plane;
     add_step(steps, std::move(leave));
 
@@ -200,10 +213,9 @@ class Chassis : public Resource {
     const bool registers = !run.actions.empty() || !keys.actions.empty() || change.touches(kSouthbound);
     if (change.touches(at_boot(kHostUnit))) run.actions.push_back(UnitAction{kHostUnit, UnitVerb::enable});
     if (change.touches(kHostUnit)) run.actions.push_back(UnitAction{kHostUnit, UnitVerb::start});
-    // One that runs and is not registered may wait for a cluster that is no more, whose rows were newer than
-    // any that the new one has (ovn-controller(8), sb-cluster-state-reset). It costs others nothing.
+    // One that is not registered may still wait for an earlier cluster.
     if (change.touches(kSouthbound))
-      run.actions.push_back(Appctl{"ovn-controller", {"sb-cluster-state-reset"}});
+      run.actions.push_back(reset_action(*find_daemon(kControllerName), Database::southbound));
     // The southbound of others is not ours to read: there the controller itself is asked.
     if (registers && foreign_centrals_.empty())
       run.gates.push_back({host(), registered_, Duration{60000}});
@@ -277,7 +289,11 @@ class Chassis : public Resource {
   /// other chassis of its gateways know. What it was told stays.
   void add_drain(const Change& change, const Facts& facts, std::vector<Step>& steps) const {
     Step drain = make_step(change, "drain", "stop and mask ovn-controller");
-    drain.actions = daemon_.run(change);
+    if (change.touches(kControllerUnit) || change.touches(kLeftoverFlows)) drain.actions.push_back(stop_);
+    if (change.touches(kControllerUnit))
+      drain.actions.push_back(UnitAction{kControllerUnit, UnitVerb::mask});
+    else if (change.touches(kLeftoverFlows))
+      drain.title = "delete the flows that are left in br-int";
     if (change.touches(at_boot(kHostUnit))) drain.actions.push_back(UnitAction{kHostUnit, UnitVerb::enable});
     if (change.touches(kHostUnit)) drain.actions.push_back(UnitAction{kHostUnit, UnitVerb::start});
     drain.risk = Risk::data_plane;
@@ -292,7 +308,7 @@ class Chassis : public Resource {
   /// them is deleted, unless they are of the node of that name.
   std::vector<Step> leave_as(const std::string& name, const Change& change, const Facts& facts) const {
     Step exit = make_step(change, "exit", "stop ovn-controller, which is registered as " + name);
-    exit.actions.push_back(UnitAction{kControllerUnit, UnitVerb::stop});
+    exit.actions.push_back(stop_);
     exit.risk = Risk::data_plane;
     std::vector<Step> steps{std::move(exit)};
     if (foreign_centrals_.empty() && !named_like_another_) add_step(steps, forget_step(change, facts, name));
@@ -333,6 +349,8 @@ class Chassis : public Resource {
   OwnCertificateSpec own_;
   std::string trusted_;  ///< with `own_`, the CAs that it must trust; "" during a rotation
   ChassisRegistered registered_;
+  StopChassis stop_;
+  bool has_leftover_flows_ = false;
   std::string new_hostname_;
   HandshakeSucceeds trial_;
   CentralsOfOthers foreign_centrals_;

@@ -139,12 +139,22 @@ class ChassisOptions : public Resource {
       if (change.touches(option_path(key)))
         for (const std::optional<std::string>& before : possible_lists(ids, key))
           transaction.emplace_back(set_elements(ids, key, before));
+    // A bridge that takes over a port may have written the mappings already.
+    if (change.touches(option_path(kBridgeMappings)) && !recorded_elements(ids, kBridgeMappings).empty() &&
+        lists_.contains(kBridgeMappings))
+      transaction.emplace_back(set_elements(
+          ids, kBridgeMappings, join(next_elements(ids, kBridgeMappings, ids.at(kBridgeMappings)), ",")));
     Step step = make_step(change, "external-ids",
                           is_wanted() ? "set the bridge mappings and options of ovn-controller"
                                       : "remove the bridge mappings and options of ovn-controller");
     step.actions.emplace_back(Transact{Database::open_vswitch, std::move(transaction)});
     step.risk = change.verb == Verb::create ? Risk::none : Risk::data_plane;
     return only(std::move(step));
+  }
+
+  ovsdb::Transaction write_mappings(const ovsdb::Value& ids) const {
+    if (possible_lists(ids, kBridgeMappings).size() > 1 || !conflicting_mapping(ids).empty()) return {};
+    return {set_elements(ids, kBridgeMappings, ids.at(kBridgeMappings))};
   }
 
   Span span_of(const std::string& attribute) const override {
@@ -194,15 +204,20 @@ class ChassisOptions : public Resource {
     return {now, later.empty() ? std::nullopt : std::optional(join(later, ","))};
   }
 
-  /// The record changes only together with the list.
-  ovsdb::Mutate set_elements(const ovsdb::Value& ids, const std::string& key,
-                             const std::optional<std::string>& before) const {
+  std::vector<std::string> next_elements(const ovsdb::Value& ids, const std::string& key,
+                                         const std::optional<std::string>& before) const {
     const Elements own = wanted_elements(key);
     std::vector<std::string> elements = unmanaged_elements(ids, key, before);
     elements.insert(elements.end(), own.begin(), own.end());
-    ovsdb::Mutate mutate = replace_list(key, before, elements);
+    return elements;
+  }
+
+  /// The record changes only together with the list.
+  ovsdb::Mutate set_elements(const ovsdb::Value& ids, const std::string& key,
+                             const std::optional<std::string>& before) const {
+    ovsdb::Mutate mutate = replace_list(key, before, next_elements(ids, key, before));
     if (before) mutate.where = {{"external_ids", "includes", ovsdb::Value::string_map({{key, *before}})}};
-    set_external_id(mutate, record_of(key), as_list(own));
+    set_external_id(mutate, record_of(key), as_list(wanted_elements(key)));
     return mutate;
   }
 
@@ -227,6 +242,11 @@ class ChassisOptions : public Resource {
 };
 
 }  // namespace
+
+ovsdb::Transaction write_bridge_mappings(const Context& context, const NodeSpec& node) {
+  const ovsdb::Value* ids = switch_external_ids(context.facts, node.name);
+  return ids == nullptr ? ovsdb::Transaction() : ChassisOptions(context, node).write_mappings(*ids);
+}
 
 TextMap managed_controller_options(const ovsdb::Value& external_ids) {
   TextMap options;

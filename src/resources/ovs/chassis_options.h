@@ -4,9 +4,18 @@
 #include <vector>
 
 #include "model/row.h"
+#include "model/spec.h"
+#include "ovsdb/operation.h"
 #include "ovsdb/value.h"
 
 namespace kiln::resources {
+
+struct Context;
+
+/// The operations that write the node's bridge mappings, for the transaction that moves a NIC to another
+/// bridge. A gateway would be cut off between two transactions. It is empty while BGP changes the mappings
+/// too.
+ovsdb::Transaction write_bridge_mappings(const Context& context, const NodeSpec& node);
 
 /// The `controller-options` that kiln has set, given external_ids of Open_vSwitch.
 TextMap managed_controller_options(const ovsdb::Value& external_ids);

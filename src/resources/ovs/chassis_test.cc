@@ -254,7 +254,7 @@ TEST(Chassis, of_another_name_leaves_with_its_rows_before_it_is_told_its_own) {
   see_chassis(bench, {"n2", "other"});
   EXPECT_EQ(bench.steps(kId),
             "chassis/n1:exit (risk data-plane)\n"
-            "  stop ovn-controller.service\n"
+            "  stop ovn-controller.service and delete its flows\n"
             "chassis/n1:forget (risk data-plane)\n"
             "  in OVN_Southbound\n"
             "    delete Chassis #2\n"
@@ -300,7 +300,7 @@ TEST(Chassis, needs_databases_listener_certificate_and_bridges_first) {
   bench.desired.nodes["n1"].bridges["br-phys"].name = "br-phys";
   EXPECT_EQ(bench.needs(kId),
             "database/n1/sb\ndatabase/n2/sb\nlistener/sb\ncertificate/n1/ovn-controller\n"
-            "bridge/n1/br-int\nbridge/n1/br-phys\n");
+            "bridge/n1/br-int\nbridge/n1/br-phys\ncontents/sb\nclient-reset/n1/ovn-controller\n");
 }
 
 TEST(Chassis, there_is_none_without_a_central) {

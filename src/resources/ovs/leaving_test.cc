@@ -52,7 +52,7 @@ TEST(UnwantedChassis, exits_is_taken_out_of_the_southbound_and_forgets_what_it_w
   EXPECT_EQ(bench.steps(kChassis),
             "chassis/n2:exit (risk data-plane)\n"
             "  disable ovn-host.service\n"
-            "  stop ovn-controller.service\n"
+            "  stop ovn-controller.service and delete its flows\n"
             "  stop ovn-host.service\n"
             "chassis/n2:forget (risk data-plane)\n"
             "  in OVN_Southbound\n"

@@ -77,6 +77,7 @@ inline RowsLook chassis_private_look() {
 
 /// Keys of external_ids of Open_vSwitch (ovn-controller(8)).
 inline constexpr const char* kDatapathType = "ovn-bridge-datapath-type";
+inline constexpr const char* kMatchNorthdVersion = "ovn-match-northd-version";
 inline constexpr const char* kEncapDefault = "ovn-encap-ip-default";
 /// external_ids of Open_vSwitch, kiln's own: "others" on a chassis whose databases are of [cluster]
 /// central-ips. It is no sign that the deployment has any of its own.

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "ovsdb/operation.h"
 #include "ovsdb/value.h"
+#include "resources/ovs/rows.h"
 
 namespace kiln::resources {
 
@@ -26,6 +27,14 @@ ovsdb::Mutate replace_list(const std::string& key, const std::optional<std::stri
     mutate.mutations.push_back(
         {"external_ids", "insert", ovsdb::Value::string_map({{key, join(elements, ",")}})});
   return mutate;
+}
+
+std::string mapped_bridge(const Facts& facts, const HostName& host, const std::string& physnet) {
+  const auto own = switch_external_id(facts, host, kBridgeMappings + ('-' + host));
+  for (const std::string& mapping :
+       list_elements(own ? own : switch_external_id(facts, host, kBridgeMappings)))
+    if (mapping.starts_with(physnet + ':')) return mapping.substr(physnet.size() + 1);
+  return "";
 }
 
 }  // namespace kiln::resources

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "model/fact.h"
 #include "ovsdb/operation.h"
 
 /// Comma-separated lists in external_ids of Open_vSwitch, to which other tools may add elements
@@ -20,5 +21,8 @@ std::vector<std::string> list_elements(const std::optional<std::string>& list);
 /// and the next plan reads it again.
 ovsdb::Mutate replace_list(const std::string& key, const std::optional<std::string>& before,
                            const std::vector<std::string>& elements);
+
+/// The bridge to which the host maps a physical network now, or "".
+std::string mapped_bridge(const Facts& facts, const HostName& host, const std::string& physnet);
 
 }  // namespace kiln::resources

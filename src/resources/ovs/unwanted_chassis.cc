@@ -1,5 +1,6 @@
 #include "resources/ovs/unwanted_chassis.h"
 
+#include "resources/bgp/bgp.h"
 #include "resources/central/quorum_needed.h"
 #include "resources/daemon.h"
 #include "resources/kinds.h"
@@ -41,7 +42,8 @@ class UnwantedChassis : public Resource {
  public:
   UnwantedChassis(const Context& context, const NodeSpec& node)
       : Resource(chassis_id(node.name), node.name, place_of_services(node)),
-        has_rows_(!context.desired.has_external_databases() && !context.placement.centrals.empty()) {
+        has_rows_(!context.desired.has_external_databases() && !context.placement.centrals.empty()),
+        stop_(stop_chassis(context.facts, node)) {
     needs_ = context.needs_of_members(Database::southbound,
                                       "deleting the chassis rows needs the southbound database");
     for (Need& need : needs_of_former_gateway(context, node.name, "exit")) needs_.push_back(std::move(need));
@@ -74,7 +76,7 @@ class UnwantedChassis : public Resource {
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     std::vector<Step> steps;
     Step exit = make_step(change, "exit", "stop and disable ovn-controller");
-    exit.actions = {UnitAction{kHostUnit, UnitVerb::disable}, UnitAction{kControllerUnit, UnitVerb::stop}};
+    exit.actions = {UnitAction{kHostUnit, UnitVerb::disable}, stop_};
     if (is_masked(facts.seen<UnitSeen>(host(), UnitLook{kControllerUnit})))  // it was in maintenance
       exit.actions.push_back(UnitAction{kControllerUnit, UnitVerb::unmask});
     exit.actions.push_back(UnitAction{kHostUnit, UnitVerb::stop});
@@ -110,6 +112,7 @@ class UnwantedChassis : public Resource {
   }
 
   bool has_rows_;  ///< in a southbound that is ours and goes on
+  StopChassis stop_;
 };
 
 /// Of a node that will never come back: nobody else would take its rows out.
@@ -182,6 +185,14 @@ bool is_registered(const Facts& facts, const std::string& chassis) {
 }
 
 }  // namespace
+
+/// The sessions of a BGP daemon pass through br-int, and ovn-controller withdraws the routes only as it
+/// exits.
+StopChassis stop_chassis(const Facts& facts, const NodeSpec& node) {
+  constexpr int kWithdrawalSeconds = 2;
+  return {node.bgp.is_on() || facts.seen(node.name, FileLook{kBgpLinksPath}) != nullptr ? kWithdrawalSeconds
+                                                                                        : 0};
+}
 
 Step forget_step(const Change& change, const Facts& facts, const std::string& chassis) {
   Step step = make_step(change, "forget", "delete chassis " + chassis + " from OVN_Southbound");

@@ -10,6 +10,15 @@ namespace kiln::resources {
 inline constexpr const char* kControllerUnit = "ovn-controller.service";
 inline constexpr const char* kHostUnit = "ovn-host.service";  ///< what boot starts; it wants ovn-controller
 
+/// The attribute of a drained chassis whose br-int still has flows, as earlier releases left it.
+inline constexpr const char* kLeftoverFlows = "flows of br-int";
+inline bool only_deletes_leftover_flows(const Change& change) {
+  return change.attributes.size() == 1 && change.touches(kLeftoverFlows);
+}
+
+/// The action for every stop of ovn-controller that is not a restart.
+StopChassis stop_chassis(const Facts& facts, const NodeSpec& node);
+
 /// Chassis of nodes that the file no longer makes one, and of nodes that are dead.
 void make_unwanted_chassis(const Context& context, Resources& resources);
 

@@ -12,4 +12,9 @@ std::optional<std::string> api_object_name(const ovsdb::Row& row) {
   return name != record.end() && name->is_string() ? name->get<std::string>() : "";
 }
 
+std::string name_for_people(const network::Row& row) {
+  const std::string name = api_object_name(*row.columns).value_or("");
+  return name.empty() ? row.label() : name;
+}
+
 }  // namespace kiln::resources

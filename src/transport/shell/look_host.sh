@@ -9,9 +9,12 @@ look_at_host() {
   printf 'time_ms=%s\n' "$(date +%s%3N)"
   d=/var/lib/ovn
   [ -d "$d" ] || d=/var/lib
-  # shellcheck disable=SC2046  # two numbers
-  set -- $(stat -f -c '%a %S' -- "$d")
-  [ $# != 2 ] || printf 'free=%s\n' $(($1 * $2 / 1024))
+  # shellcheck disable=SC2046  # four numbers
+  set -- $(stat -f -c '%a %S %c %d' -- "$d")
+  [ $# -lt 2 ] || printf 'free=%s\n' $(($1 * $2 / 1024))
+  # A file system without a fixed number of inodes, such as btrfs, reports a total of 0.
+  [ "${3:-0}" = 0 ] || [ "$4" != 0 ] || echo inodes=none
+  [ -w "$d" ] || [ ! -O "$d" ] || echo writable=no
   known /proc/sys/kernel/random/boot_id boot_id
   # ipv6(7), IPV6_V6ONLY. The file is missing if the kernel was booted with ipv6.disable=1.
   v6only=1

@@ -20,6 +20,15 @@ try_tunnel_receive() {
     /^[^ ]*tunnel[(]/ && match($0, /eth_type[(]0x[a-f]...[)]/) { print substr($0, RSTART + 11, 4) }'
 }
 
+# try_arp_answers ADDRESS,FRAME,PORT…   prints each address whose ARP request br-int would answer. Nothing is sent.
+try_arp_answers() {
+  for request; do
+    rest=${request#*,}
+    trace=$(ovs-appctl -T 5 ofproto/trace br-int "in_port=$(ovs-vsctl -t 2 get Interface "${rest#*,}" ofport)" "${rest%%,*}") || return
+    case $trace in *'set_field:2->arp_op'* | *'0x2->NXM_OF_ARP_OP'*) echo "${request%%,*}" ;; esac
+  done
+}
+
 # try_obstacles WHAT…   prints the settings of this host that may explain a loss, one a line. WHAT is link=NAME,
 # ovs_port=NAME, fdb=BRIDGE, bridge=NAME, filter=PATTERN, port=NUMBER,UNIT,
 # path=ADDRESS,SOURCE or peer=ADDRESS,MAC,LINK.

@@ -1,4 +1,4 @@
-#include "checks/packets/frame.h"
+#include "network/frame.h"
 
 #include <net/ethernet.h>
 #include <netinet/in.h>
@@ -11,13 +11,11 @@
 #include <string_view>
 
 #include "base/ip.h"
-#include "checks/packets/field_reader.h"
-#include "checks/probes/probe.h"
+#include "network/field_reader.h"
+#include "network/translations.h"
 
-namespace kiln::checks {
+namespace kiln::network {
 namespace {
-
-using Kind = Frame::Kind;
 
 constexpr unsigned kProtocolIcmp4 = IPPROTO_ICMP, kProtocolIcmp6 = IPPROTO_ICMPV6;
 constexpr unsigned kSyn = kTcpSyn, kReset = 0x04, kAck = kTcpAck;
@@ -69,12 +67,13 @@ std::string ip_packet(const Ip& source, const Ip& destination, unsigned protocol
 /// Both ends number their bytes from the attempt's id in the upper half of the sequence number.
 std::string tcp_header(const Frame& frame) {
   const std::uint32_t start = std::uint32_t{frame.id} << 16U;
-  const bool opens = frame.kind == Kind::request || frame.kind == Kind::reply;
-  const unsigned flags = opens                                 ? static_cast<unsigned>(frame.header.tcp_flags)
-                         : frame.kind == Kind::acknowledgement ? 0
-                                                               : kTcpPush;
-  return to_bytes(start + (opens ? 0 : 1), 4) + to_bytes(frame.kind == Kind::request ? 0 : start + 1, 4) +
-         two_bytes(0x5000 | flags | (frame.kind == Kind::request ? 0 : kAck)) + two_bytes(kWindow) +
+  const bool opens = frame.kind == Frame::Kind::request || frame.kind == Frame::Kind::reply;
+  const unsigned flags = opens ? static_cast<unsigned>(frame.header.tcp_flags)
+                         : frame.kind == Frame::Kind::acknowledgement ? 0
+                                                                      : kTcpPush;
+  return to_bytes(start + (opens ? 0 : 1), 4) +
+         to_bytes(frame.kind == Frame::Kind::request ? 0 : start + 1, 4) +
+         two_bytes(0x5000 | flags | (frame.kind == Frame::Kind::request ? 0 : kAck)) + two_bytes(kWindow) +
          to_bytes(0, 4);
 }
 
@@ -89,10 +88,11 @@ std::string data_packet(const Frame& frame) {
   payload.resize(std::max(payload.size(), static_cast<std::size_t>(std::max(frame.size - headers, 0))));
   if (!frame.payload.empty()) payload = frame.payload;
   if (frame.protocol == Protocol::tcp)
-    return packet(IPPROTO_TCP,
-                  ports + tcp_header(frame) +
-                      (frame.kind == Kind::data || frame.kind == Kind::data_reply ? payload : ""),
-                  16);
+    return packet(
+        IPPROTO_TCP,
+        ports + tcp_header(frame) +
+            (frame.kind == Frame::Kind::data || frame.kind == Frame::Kind::data_reply ? payload : ""),
+        16);
   if (frame.protocol == Protocol::udp)
     return packet(IPPROTO_UDP, ports + two_bytes(8 + payload.size()) + two_bytes(0) + payload, 6);
   if (!frame.payload.empty())
@@ -104,7 +104,7 @@ std::string data_packet(const Frame& frame) {
 }
 
 std::string neighbour_packet(const Frame& frame) {
-  const bool asks = frame.kind == Kind::solicitation;
+  const bool asks = frame.kind == Frame::Kind::solicitation;
   const std::string own_mac = to_bytes(frame.source_mac, 6);
   if (!frame.source.v6)
     return two_bytes(ETHERTYPE_ARP) + to_bytes(0x000108000604, 6) + two_bytes(asks ? 1 : 2) + own_mac +
@@ -121,7 +121,7 @@ std::string neighbour_packet(const Frame& frame) {
 
 bool read_arp(FieldReader& in, Frame& frame) {
   in.take(6);
-  frame.kind = in.number(2) == 1 ? Kind::solicitation : Kind::advertisement;
+  frame.kind = in.number(2) == 1 ? Frame::Kind::solicitation : Frame::Kind::advertisement;
   frame.source_mac = in.mac();
   frame.source = in.ip(false);
   in.take(6);
@@ -140,13 +140,13 @@ bool read_tcp(FieldReader& in, Frame& frame) {
   const bool is_reset = (flags & kReset) != 0;
   frame.id = is_reset && (flags & kAck) != 0 ? acknowledged : id;
   if (is_reset)
-    frame.kind = Kind::refusal;
+    frame.kind = Frame::Kind::refusal;
   else if ((flags & kSyn) != 0)
-    frame.kind = (flags & kAck) != 0 ? Kind::reply : Kind::request;
+    frame.kind = (flags & kAck) != 0 ? Frame::Kind::reply : Frame::Kind::request;
   else if ((flags & kTcpPush) != 0)
-    frame.kind = in.take(kAsking.size()) == kAsking ? Kind::data : Kind::data_reply;
+    frame.kind = in.take(kAsking.size()) == kAsking ? Frame::Kind::data : Frame::Kind::data_reply;
   else
-    frame.kind = Kind::acknowledgement;
+    frame.kind = Frame::Kind::acknowledgement;
   // The health checks of OVN send segments too.
   return is_reset || (offset <= 1 && window == kWindow);
 }
@@ -155,7 +155,7 @@ bool read_udp(FieldReader& in, Frame& frame) {
   in.take(4);
   const std::string_view payload = in.rest();
   if (payload.starts_with(kAsking) || payload.starts_with(kAnswering)) {
-    frame.kind = in.take(kAsking.size()) == kAsking ? Kind::request : Kind::reply;
+    frame.kind = in.take(kAsking.size()) == kAsking ? Frame::Kind::request : Frame::Kind::reply;
     frame.id = in.id();
     return true;
   }
@@ -164,7 +164,7 @@ bool read_udp(FieldReader& in, Frame& frame) {
   const bool is_dhcpv6 = frame.destination_port == 546;
   in.take(is_dhcp ? 6 : is_dhcpv6 ? 2 : 0);
   frame.id = in.id();
-  frame.kind = is_dhcp || is_dhcpv6 || (in.number(1) & 0x80) != 0 ? Kind::reply : Kind::request;
+  frame.kind = is_dhcp || is_dhcpv6 || (in.number(1) & 0x80) != 0 ? Frame::Kind::reply : Frame::Kind::request;
   return frame.destination_port != 67 && frame.destination_port != 547;
 }
 
@@ -173,7 +173,7 @@ bool read_ip(FieldReader& in, bool v6, Frame& frame);
 /// The quoted packet says which attempt the error is about.
 bool read_icmp_error(FieldReader& in, bool is_too_big, Frame& frame) {
   const std::uint32_t word = in.number(4);
-  frame.kind = Kind::refusal;
+  frame.kind = Frame::Kind::refusal;
   frame.mtu = is_too_big ? static_cast<int>(word & 0xffff) : 0;
   Frame quoted;
   if (!read_ip(in, frame.source.v6, quoted)) return false;
@@ -191,11 +191,11 @@ bool read_icmp(FieldReader& in, Frame& frame) {
     return read_icmp_error(in, v6 ? type == 2 : type == 3 && code == 4, frame);
   if (v6 && (type == kNeighbourSolicitation || type == kNeighbourAdvertisement)) {
     in.take(4);
-    frame.kind = type == kNeighbourSolicitation ? Kind::solicitation : Kind::advertisement;
+    frame.kind = type == kNeighbourSolicitation ? Frame::Kind::solicitation : Frame::Kind::advertisement;
     (type == kNeighbourSolicitation ? frame.destination : frame.source) = in.ip(true);
     return true;
   }
-  frame.kind = type == (v6 ? kEcho6 : kEcho4) ? Kind::request : Kind::reply;
+  frame.kind = type == (v6 ? kEcho6 : kEcho4) ? Frame::Kind::request : Frame::Kind::reply;
   if (v6 && type == kRouterAdvertisement) {
     frame.payload = in.rest();
     return true;
@@ -203,7 +203,7 @@ bool read_icmp(FieldReader& in, Frame& frame) {
   frame.source_port = frame.destination_port = in.port();
   in.take(2 + kAsking.size());  // a router's own reply repeats the request's payload
   frame.id = in.id();
-  return frame.kind == Kind::request || type == (v6 ? kEchoReply6 : kEchoReply4);
+  return frame.kind == Frame::Kind::request || type == (v6 ? kEchoReply6 : kEchoReply4);
 }
 
 bool read_ip(FieldReader& in, bool v6, Frame& frame) {
@@ -231,13 +231,24 @@ std::string link_header(Mac source, Mac destination, int vlan) {
 
 }  // namespace
 
+std::vector<std::pair<std::string, int>> Header::unusual(Protocol protocol) const {
+  std::vector<std::pair<std::string, int>> fields;
+  for (const auto& [name, member] :
+       {std::pair(protocol == Protocol::udp ? "udp.src" : "tcp.src", &Header::source_port),
+        std::pair("ip.dscp", &Header::dscp), std::pair("ip.ecn", &Header::ecn),
+        std::pair("ip.ttl", &Header::ttl), std::pair("ip6.label", &Header::flow_label),
+        std::pair("tcp.flags", &Header::tcp_flags)})
+    if (this->*member != Header().*member) fields.emplace_back(name, this->*member);
+  return fields;
+}
+
 std::string encode(const Frame& frame) {
   Mac destination = frame.destination_mac;
-  if (frame.kind == Kind::solicitation)
+  if (frame.kind == Frame::Kind::solicitation)
     destination =
         frame.source.v6 ? 0x3333ff000000 | static_cast<Mac>(frame.destination.value & 0xffffff) : kBroadcast;
   const std::string bytes = link_header(frame.source_mac, destination, frame.vlan);
-  const bool resolves = frame.kind == Kind::solicitation || frame.kind == Kind::advertisement;
+  const bool resolves = frame.kind == Frame::Kind::solicitation || frame.kind == Frame::Kind::advertisement;
   return bytes + (resolves ? neighbour_packet(frame) : data_packet(frame));
 }
 
@@ -263,4 +274,4 @@ std::optional<Frame> decode(std::string_view bytes) {
   return known && in.whole() ? std::optional(frame) : std::nullopt;
 }
 
-}  // namespace kiln::checks
+}  // namespace kiln::network

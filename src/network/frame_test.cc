@@ -1,4 +1,4 @@
-#include "checks/packets/frame.h"
+#include "network/frame.h"
 
 #include <gtest/gtest.h>
 
@@ -7,9 +7,9 @@
 #include <tuple>
 
 #include "base/ip.h"
-#include "checks/probes/probe.h"
+#include "network/translations.h"
 
-namespace kiln::checks {
+namespace kiln::network {
 
 TEST(Frames, a_data_frame_decodes_to_itself_and_a_truncated_one_to_nothing) {
   using enum Frame::Kind;
@@ -63,4 +63,4 @@ TEST(Frames, a_neighbour_solicitation_goes_to_the_solicited_node_group) {
   EXPECT_EQ(frame->destination.text(), "fd00::ab:cdef");
 }
 
-}  // namespace kiln::checks
+}  // namespace kiln::network

@@ -6,7 +6,7 @@
 
 #include "base/ip.h"
 
-namespace kiln::checks {
+namespace kiln::network {
 
 /// Reads big-endian fields. A field beyond the end reads as 0 and makes the frame invalid.
 class FieldReader {
@@ -32,4 +32,4 @@ class FieldReader {
   bool whole_ = true;
 };
 
-}  // namespace kiln::checks
+}  // namespace kiln::network

@@ -4,15 +4,33 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "base/ip.h"
-#include "checks/probes/probe.h"
+#include "network/translations.h"
 
-/// The Ethernet frames that simulated hosts send and understand.
+/// The Ethernet frames that simulated hosts and probes send and understand.
 
-namespace kiln::checks {
+namespace kiln::network {
 
 inline constexpr Mac kBroadcast = 0xffffffffffff;
+
+inline constexpr int kTcpSyn = 0x02, kTcpPush = 0x08, kTcpAck = 0x10;
+
+/// The header fields that a sender is free to choose. The reply uses the same values.
+struct Header {
+  int source_port = 0;  ///< 0: a new ephemeral port for each attempt
+  int dscp = 0;
+  int ecn = 0;
+  int ttl = 64;
+  int flow_label = 0;
+  int tcp_flags = kTcpSyn;
+
+  /// The fields that differ from these defaults, by their names in a match.
+  std::vector<std::pair<std::string, int>> unusual(Protocol protocol) const;
+  auto operator<=>(const Header&) const = default;
+};
 
 struct Frame {
   enum class Kind {
@@ -57,4 +75,4 @@ std::string with_link_header(const Frame& received, Mac source, Mac destination,
 /// Returns nothing for a frame of any other kind, and for a truncated one.
 std::optional<Frame> decode(std::string_view bytes);
 
-}  // namespace kiln::checks
+}  // namespace kiln::network

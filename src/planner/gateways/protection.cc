@@ -1,0 +1,303 @@
+#include "planner/gateways/protection.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "planner/order.h"
+#include "resources/ids.h"
+#include "resources/nb/rows.h"
+#include "resources/steps.h"
+
+namespace kiln::planner {
+namespace {
+
+using Positions = std::vector<std::size_t>;
+using Group = std::vector<const Duty*>;
+
+constexpr const char* kOneAtATime = "the gateways of a router change one at a time";
+
+void merge_needs(GatewayWorks& all, const GatewayWorks& more) {
+  for (const GatewayPath& path : more.paths)
+    if (std::ranges::count(all.paths, path) == 0) all.paths.push_back(path);
+  for (const std::string& peer : more.lost_peers)
+    if (std::ranges::count(all.lost_peers, peer) == 0) all.lost_peers.push_back(peer);
+  if (all.bgp_daemon.empty()) all.bgp_daemon = more.bgp_daemon;
+}
+
+class GatewayProtection {
+ public:
+  GatewayProtection(Plan& plan, const resources::Context& context, const Duties& duties)
+      : context_(context),
+        duties_(duties),
+        steps_(steps_by_node(plan)),
+        graph_(graph_of(std::move(plan.steps))) {}
+
+  /// `router` has the gateways of one router. The order of all routers must stand before any check is added,
+  /// because a check depends on it.
+  void order(const Group& router) {
+    const std::vector<HostName> nodes = in_turn(router);
+    for (std::size_t turn = 0; turn < nodes.size(); ++turn)
+      for (std::size_t earlier = 0; earlier < turn && works(router, nodes[turn]); ++earlier)
+        wait_for_node(steps_of(nodes[turn], Effect::changes), nodes[earlier]);
+  }
+
+  void protect(const Group& router) {
+    const std::vector<HostName> nodes = in_turn(router);
+    for (std::size_t turn = 0; turn < nodes.size(); ++turn) {
+      const HostName& node = nodes[turn];
+      if (!works(router, node)) continue;
+      const bool is_interrupted = !steps_of(node, Effect::interrupts).empty();
+      for (const Duty* duty : router) {
+        if (!has_node(*duty, node)) continue;
+        const HostName other = standby_for(*duty, node);
+        if (is_interrupted && !other.empty())
+          check_before(steps_of(node, Effect::interrupts), other, *duty, true);
+        if (duty->active == node) hand_over(*duty, other);
+        if (is_interrupted || turn + 1 < nodes.size()) check_after(node, *duty);
+      }
+    }
+  }
+
+  void protect(const PlannedMove& move) {
+    const auto duty = duties_.all().find(move.gateway);
+    if (!context_.desired.nodes.contains(move.to)) return;
+    Positions moving;
+    for (std::size_t at = 0; at < graph_.steps.size(); ++at)
+      if (const Step& step = graph_.steps[at];
+          move.changes.empty()
+              ? step.id == resources::chassis_id(move.to).text() + ":run"
+              : !step.actions.empty() &&
+                    std::ranges::find_first_of(step.resources, move.changes) != step.resources.end())
+        moving.push_back(at);
+    if (!move.changes.empty())
+      wait_for_node(moving, move.to, "the next chassis of a gateway must work first");
+    if (duty != duties_.all().end() && duties_.fault(duty->second, duty->second.active, false).empty())
+      check_before(moving, move.to, duty->second, !move.changes.empty());
+  }
+
+  std::vector<Step> steps() && {
+    // The checks of a node run after its other steps, so whatever waits for the node waits for them too.
+    for (const auto& [waiting, node] : waiting_)
+      if (const auto check = added_.find(node + " works"); check != added_.end())
+        add_edge(graph_, waiting, check->second, kOneAtATime);
+    return in_order(std::move(graph_));
+  }
+
+ private:
+  static bool has_node(const Duty& duty, const HostName& node) {
+    return duty.active == node || std::ranges::count(duty.candidates, node) > 0;
+  }
+
+  Positions steps_of(const HostName& node, Effect at_least) const {
+    Positions found;
+    if (const auto own = steps_.find(node); own != steps_.end())
+      for (const NodeStep& step : own->second)
+        if (step.effect >= at_least) found.push_back(step.at);
+    return found;
+  }
+
+  bool works(const Group& router, const HostName& node) const {
+    return std::ranges::any_of(router, [&](const Duty* duty) {
+      return has_node(*duty, node) && duties_.fault(*duty, node, false).empty();
+    });
+  }
+
+  bool waits_for_any(const Positions& steps, const Positions& others) const {
+    return std::ranges::any_of(steps, [&](std::size_t from) {
+      return std::ranges::any_of(others, [&](std::size_t to) { return waits_for(graph_, from, to); });
+    });
+  }
+
+  /// The nodes that change: first those that do not work, and the active ones last. An order that the steps
+  /// already have stays.
+  std::vector<HostName> in_turn(const Group& router) const {
+    std::set<std::pair<int, HostName>> left;
+    for (const auto& [node, steps] : steps_)
+      if (std::ranges::any_of(router, [&, &one = node](const Duty* duty) { return has_node(*duty, one); }) &&
+          !steps_of(node, Effect::changes).empty())
+        left.emplace(!works(router, node)                                   ? 0
+                     : std::ranges::count(router, node, &Duty::active) == 0 ? 1
+                                                                            : 2,
+                     node);
+    std::vector<HostName> nodes;
+    while (!left.empty()) {
+      const auto is_free = [&](const auto& one) {
+        return std::ranges::none_of(left, [&](const auto& other) {
+          return other != one && waits_for_any(steps_of(one.second, Effect::changes),
+                                               steps_of(other.second, Effect::changes));
+        });
+      };
+      const auto next = std::ranges::find_if(left, is_free);
+      nodes.push_back(left.extract(next == left.end() ? left.begin() : next).value().second);
+    }
+    return nodes;
+  }
+
+  /// The node that carries the gateway without `node`, or "".
+  HostName standby_for(const Duty& duty, const HostName& node) const {
+    for (const HostName& other : duty.candidates)
+      if (other != node && duties_.fault(duty, other, true).empty())
+        return context_.desired.nodes.contains(other) ? other : "";
+    return "";
+  }
+
+  void wait_for_node(const Positions& steps, const HostName& node, const char* reason = kOneAtATime) {
+    for (const std::size_t from : steps) {
+      waiting_.emplace(from, node);
+      for (const std::size_t to : steps_of(node, Effect::sets_up))
+        if (!waits_for(graph_, from, to)) add_edge(graph_, from, to, reason);
+    }
+  }
+
+  /// The step with this key. It is created on first use, for the same change as `beside`.
+  std::size_t added(const std::string& key, std::size_t beside, const std::string& name, const HostName& host,
+                    std::string title, const char* why) {
+    const auto [place, is_new] = added_.try_emplace(key, graph_.steps.size());
+    if (!is_new) return place->second;
+    const Step& model = graph_.steps[beside];
+    Step step;
+    step.id = model.id + '-' + name;
+    step.resources.assign(model.resources.begin(),
+                          model.resources.begin() + (model.resources.empty() ? 0 : 1));
+    step.host = host;
+    step.title = std::move(title);
+    step.why = {why};
+    graph_.steps.push_back(std::move(step));
+    graph_.needs.emplace_back();
+    return place->second;
+  }
+
+  bool is_checked(const Duty& duty) const {
+    return !is_accepted(context_.options.allowed_losses, duty.subject);
+  }
+
+  void require(std::size_t check, const Duty& duty, bool is_later, bool runs) {
+    Step& step = graph_.steps[check];
+    if (step.gates.empty())
+      step.gates.push_back({step.host, GatewayWorks{.paths = {}, .runs = runs}, Duration{45000}});
+    merge_needs(std::get<GatewayWorks>(step.gates.front().condition),
+                duties_.needed(duty, step.host, is_later));
+  }
+
+  /// `other` is checked as it is when `steps` begin: after its own steps, or before them.
+  void check_before(const Positions& steps, const HostName& other, const Duty& duty, bool runs) {
+    Positions own = steps_of(other, Effect::sets_up);
+    if (!runs) std::erase_if(own, [&](std::size_t at) { return waits_for_any({at}, steps); });
+    const bool is_later = !waits_for_any(own, steps);
+    if (steps.empty() || !is_checked(duty) || (!is_later && !duties_.fault(duty, other, false).empty()))
+      return;
+    const std::size_t check =
+        added(graph_.steps[steps.front()].id + " needs " + other, steps.front(), "needs-" + other, other,
+              "check that " + other + " can carry the gateways", "a router must keep a working gateway");
+    require(check, duty, is_later, runs);
+    for (const Edge& need : std::vector(graph_.needs[steps.front()]))
+      add_edge(graph_, check, need.to, "the check comes right before the change");
+    for (const std::size_t at : steps) add_edge(graph_, at, check, "another gateway must work first");
+    for (const std::size_t at : is_later ? own : Positions())
+      add_edge(graph_, check, at, "the node is set up first");
+  }
+
+  void check_after(const HostName& node, const Duty& duty) {
+    if (!is_checked(duty) || std::ranges::count(duty.candidates, node) == 0 ||
+        !duties_.fault(duty, node, true).empty())
+      return;
+    const Positions own = steps_of(node, Effect::sets_up);
+    const std::size_t check = added(node + " works", own.back(), "works", node,
+                                    "wait until " + node + " can carry its gateways again",
+                                    "it carried them, or was their standby");
+    require(check, duty, true, true);
+    for (const std::size_t at : own) add_edge(graph_, check, at, "the node is changed first");
+  }
+
+  void hand_over(const Duty& duty, const HostName& next) {
+    const Positions stops = steps_of(duty.active, Effect::stops);
+    if (stops.empty() || context_.desired.has_external_databases()) return;
+    if (next.empty()) return withdraw_routes(duty, stops.front());
+    for (const Duty::Segment& segment : duty.segments)
+      if (const std::string bridge = duties_.bridge_of(next, segment.physnet, true); !bridge.empty())
+        announce(stops.front(), duty.active, next, {bridge, segment.vlan, {segment.mac}});
+  }
+
+  /// OVN announces a gateway only a second after it has moved. This step runs beside the stop, which takes
+  /// longer than the move.
+  void announce(std::size_t stop, const HostName& node, const HostName& next, AnnounceMacs more) {
+    const std::size_t at = added(node + " moves to " + next, stop, "announce-" + next, next,
+                                 "announce the gateways that move from " + node,
+                                 "the switches send to the old node until they learn the new one");
+    for (const Edge& need : std::vector(graph_.needs[stop]))
+      add_edge(graph_, at, need.to, "it runs together with the stop");
+    Step& step = graph_.steps[at];
+    step.guards = {{kCluster, ChassisGone{node}, resources::kAgreement}};
+    for (Action& action : step.actions)
+      if (auto& known = std::get<AnnounceMacs>(action);
+          known.bridge == more.bridge && known.vlan == more.vlan)
+        return known.macs.push_back(more.macs.front());
+    step.actions.emplace_back(std::move(more));
+  }
+
+  /// A session stays `up` when its chassis stops, and so its routes stay in use.
+  void withdraw_routes(const Duty& duty, std::size_t stop) {
+    const network::Model& model = resources::live_model(context_);
+    for (const network::Row& session : model.all(catalog::bfd())) {
+      const network::Row* port = model.named(catalog::logical_router_port(), session.text("logical-port"));
+      if (port == nullptr ||
+          (duty.gateway.port == nullptr ? port->parent != duty.gateway.router : port != duty.gateway.port))
+        continue;
+      const std::size_t at = added(duty.active + " withdraws", stop, "withdraw", kCluster,
+                                   "withdraw the routes that BFD watches on " + duty.active,
+                                   "a BFD session stays up when its chassis stops");
+      for (const Edge& need : std::vector(graph_.needs[stop]))
+        if (need.to != at) add_edge(graph_, at, need.to, "the routes are withdrawn right before the stop");
+      add_edge(graph_, stop, at, "the routes are withdrawn first");
+      Step& step = graph_.steps[at];
+      step.risk = Risk::data_plane;
+      step.actions.emplace_back(
+          Transact{Database::southbound,
+                   {ovsdb::Update{
+                       "BFD", {{"logical_port", "==", ovsdb::Value(port->name())}}, {{"status", "down"}}}}});
+      if (step.gates.empty()) step.gates.push_back({kCluster, BfdDown{}, resources::kAgreement});
+      std::get<BfdDown>(step.gates.front().condition).ports.push_back(port->name());
+    }
+  }
+
+  const resources::Context& context_;
+  const Duties& duties_;
+  std::map<HostName, std::vector<NodeStep>> steps_;
+  StepGraph graph_;
+  std::map<std::string, std::size_t> added_;
+  std::set<std::pair<std::size_t, HostName>> waiting_;  ///< a step, and the node that it waits for
+};
+
+}  // namespace
+
+void protect_gateways(Plan& plan, const resources::Context& context, const Duties& duties,
+                      const std::vector<PlannedMove>& moves) {
+  if (moves.empty() && duties.all().empty()) return;
+  std::map<std::string, Group> routers;
+  for (const auto& [uuid, duty] : duties.all()) routers[duty.subject].push_back(&duty);
+  GatewayProtection protection(plan, context, duties);
+  for (const PlannedMove& move : moves) protection.protect(move);
+  for (const auto& [subject, router] : routers) protection.order(router);
+  for (const auto& [subject, router] : routers) protection.protect(router);
+  plan.steps = std::move(protection).steps();
+}
+
+bool is_gateway_precaution(const Action& action) {
+  const auto withdraws = [](const ovsdb::Operation& operation) {
+    const auto* update = std::get_if<ovsdb::Update>(&operation);
+    return update != nullptr && update->table == "BFD" && update->row == ovsdb::Row{{"status", "down"}};
+  };
+  const auto* transact = std::get_if<Transact>(&action);
+  return transact == nullptr ? std::holds_alternative<AnnounceMacs>(action)
+                             : transact->database == Database::southbound &&
+                                   std::ranges::all_of(transact->transaction, withdraws);
+}
+
+}  // namespace kiln::planner

@@ -1,0 +1,235 @@
+#include "planner/gateways/protection.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "catalog/catalog.h"
+#include "health/gateway_state.h"
+#include "health/network_for_test.h"
+#include "planner/losses.h"
+#include "resources/nb/rows.h"
+
+namespace kiln::planner::gateway_protection_test {
+namespace {
+
+using ovsdb::Value;
+
+/// Router r is active on n2, and n1 stands by. Both reach the next hop 203.0.113.1 through eth2.
+class GatewayProtectionTest : public testing::Test, public health::LiveDeployment {
+ protected:
+  GatewayProtectionTest() {
+    add_gateway({"n2", "n1"});
+    bind("cr-r-out", "n2");
+    northbound_row(catalog::logical_router_port(), port_of_router())["networks"] = "203.0.113.2/24";
+    manage(catalog::static_route(), "r/default", {{"ip-prefix", "0.0.0.0/0"}, {"nexthop", "203.0.113.1"}},
+           {});
+    manage(catalog::logical_switch(), "out", {}, {});
+    manage(catalog::logical_switch_port(), "out/r", {},
+           {{"type", "router"}, {"options", Value::string_map({{"router-port", "r-out"}})}});
+    manage(catalog::logical_switch_port(), "out/wire", {},
+           {{"type", "localnet"},
+            {"addresses", "unknown"},
+            {"options", Value::string_map({{"network_name", "public"}})}});
+    for (const auto& [name, node] : desired.nodes) {
+      const Uuid nic = insert(Database::open_vswitch, "Interface", {{"name", "eth2"}}, name);
+      const Uuid port = insert(Database::open_vswitch, "Port", {{"name", "eth2"}, {"interfaces", nic}}, name);
+      insert(Database::open_vswitch, "Bridge", {{"name", "br-ex"}, {"ports", port}}, name);
+      insert(Database::open_vswitch, "Open_vSwitch",
+             {{"external_ids", Value::string_map({{"ovn-bridge-mappings", "public:br-ex"}})}}, name);
+      set_carrier(name, true);
+      set_answer(name, true);
+    }
+  }
+
+  Uuid port_of_router() {
+    const resources::Context live = context();
+    return resources::live_model(live).named(catalog::logical_router_port(), "r-out")->uuid;
+  }
+  void set_carrier(const HostName& node, bool carrier) {
+    HostSeen host;
+    host.links = {{.name = "eth2", .mac = "", .up = true, .addresses = {}, .carrier = carrier}};
+    overrides.set({node, HostLook{}}, host);
+  }
+  void set_answer(const HostName& node, bool answers) {
+    overrides.set(health::gateway_probes(node, {.paths = {{"br-ex", 0, {"203.0.113.1"}}}}).back(),
+                  TextSeen{answers ? "answers\t1\t020000000001\t" : "answers\t0\t\t"});
+  }
+
+  void add(const ResourceId& id, const HostName& host, const char* attribute,
+           Action action = DaemonReload{}) {
+    Change& change = *plan_.changes.emplace(std::ranges::lower_bound(plan_.changes, id, {}, &Change::id));
+    change.id = id;
+    change.host = host;
+    change.verb = Verb::update;
+    change.attributes = {{.path = attribute, .from = {}, .to = {}, .span = {}}};
+    Step& step = plan_.steps.emplace_back();
+    step.id = id.text() + (id.kind == kChassisKind && !desired.nodes.at(host).drained() ? ":run" : "");
+    step.resources = {id};
+    step.host = host;
+    step.actions = {std::move(action)};
+    step.risk = Risk::data_plane;
+  }
+  void edit_bridge(const HostName& node, const char* attribute = "mtu") {
+    add({kBridgeKind, node + "/br-ex"}, node, attribute);
+  }
+  void drain(const HostName& node) {
+    desired.nodes.at(node).state = "maintenance";
+    add({kChassisKind, node}, node, "unit", StopChassis{});
+  }
+
+  /// The first harm, or else each step with what it waits for.
+  std::string outcome() {
+    const resources::Context live = context();
+    const health::PlannedRows rows(live, plan_);
+    const PlanLosses found = losses_of(plan_, live, rows);
+    if (!found.harmful.empty())
+      return found.harmful.begin()->first.text() + " waits: " + found.losses.back().cause;
+    Plan plan = plan_;
+    protect_gateways(plan, live, {plan, live, rows.model()}, found.moves);
+    std::string text;
+    for (const Step& step : plan.steps) {
+      text += step.id;
+      for (const StepNeed& need : step.needs) text += " < " + need.step;
+      text += '\n';
+    }
+    return text;
+  }
+
+  Plan plan_;
+};
+
+TEST_F(GatewayProtectionTest, the_standby_changes_first_and_must_work_again) {
+  edit_bridge("n2");
+  edit_bridge("n1");
+  EXPECT_EQ(outcome(),
+            "bridge/n1/br-ex-needs-n2\n"
+            "bridge/n1/br-ex < bridge/n1/br-ex-needs-n2\n"
+            "bridge/n1/br-ex-works < bridge/n1/br-ex\n"
+            "bridge/n2/br-ex-needs-n1 < bridge/n1/br-ex\n"
+            "bridge/n2/br-ex < bridge/n1/br-ex < bridge/n1/br-ex-works < bridge/n2/br-ex-needs-n1\n"
+            "bridge/n2/br-ex-works < bridge/n2/br-ex\n");
+}
+
+TEST_F(GatewayProtectionTest, an_order_of_the_rollout_stays) {
+  edit_bridge("n2");
+  edit_bridge("n1");
+  plan_.steps.back().needs = {{"bridge/n2/br-ex", "canary"}};
+  EXPECT_TRUE(
+      outcome().starts_with("bridge/n2/br-ex-needs-n1\nbridge/n2/br-ex < bridge/n2/br-ex-needs-n1\n"));
+}
+
+TEST_F(GatewayProtectionTest, the_rows_of_a_bgp_node_take_their_turn_with_it) {
+  add({"logical-router", "bgp.n2"}, kCluster, "options");
+  add({"vrf", "n1"}, "n1", "table");
+  EXPECT_TRUE(
+      outcome().contains("logical-router/bgp.n2 < logical-router/bgp.n2-needs-n1 < vrf/n1 < vrf/n1-works\n"))
+      << outcome();
+}
+
+TEST_F(GatewayProtectionTest, a_drain_checks_the_next_node_which_then_announces_the_router) {
+  drain("n2");
+  EXPECT_EQ(outcome(),
+            "chassis/n2-needs-n1\nchassis/n2 < chassis/n2-needs-n1\nchassis/n2-announce-n1 < "
+            "chassis/n2-needs-n1\n");
+}
+
+TEST_F(GatewayProtectionTest, the_active_node_waits_for_each_fault_of_the_standby) {
+  drain("n2");
+  overrides.set({"n1", resources::connection_status_look()}, TextSeen{"not connected"});
+  EXPECT_EQ(outcome(), "chassis/n2 waits: ovn-controller on n1 is not connected");
+  set_answer("n1", false);
+  EXPECT_EQ(outcome(), "chassis/n2 waits: n1 cannot reach the next hop 203.0.113.1");
+  set_carrier("n1", false);
+  EXPECT_EQ(outcome(), "chassis/n2 waits: link eth2 on n1 has no carrier");
+  overrides.set({"n1", HostLook{}}, Unknown{"timed out"});
+  EXPECT_EQ(outcome(), "chassis/n2 waits: n1 is unreachable");
+  desired.options.allowed_losses = {"router/r"};
+  EXPECT_EQ(outcome(), "chassis/n2\n");
+}
+
+TEST_F(GatewayProtectionTest, a_tunnel_of_the_standby_that_is_down_is_a_fault) {
+  drain("n2");
+  for (const char* peer : {"192.0.2.12", "192.0.2.13"})
+    insert(Database::open_vswitch, "Interface",
+           {{"name", peer},
+            {"options", Value::string_map({{"remote_ip", peer}})},
+            {"bfd_status", Value::string_map({{"state", "down"}})}},
+           "n1");
+  EXPECT_TRUE(outcome().starts_with("chassis/n2 waits: BFD is ")) << outcome();
+}
+
+TEST_F(GatewayProtectionTest, a_next_hop_that_ignores_all_probes_is_no_fault) {
+  drain("n2");
+  set_answer("n1", false);
+  set_answer("n2", false);
+  EXPECT_TRUE(outcome().starts_with("chassis/n2-needs-n1\n"));
+}
+
+TEST_F(GatewayProtectionTest, a_gateway_that_forwards_without_its_controller_is_still_protected) {
+  drain("n2");
+  set_carrier("n1", false);
+  overrides.set({"n2", resources::connection_status_look()}, TextSeen{"not connected"});
+  EXPECT_EQ(outcome(), "chassis/n2 waits: link eth2 on n1 has no carrier");
+}
+
+TEST_F(GatewayProtectionTest, a_broken_gateway_never_waits) {
+  set_carrier("n1", false);
+  set_carrier("n2", false);
+  edit_bridge("n2", "port");
+  EXPECT_EQ(outcome(), "bridge/n2/br-ex\n");
+}
+
+TEST_F(GatewayProtectionTest, an_edit_of_the_active_node_waits_unless_the_plan_repairs_the_standby) {
+  set_carrier("n1", false);
+  edit_bridge("n2");
+  EXPECT_EQ(outcome(),
+            "bridge/n2/br-ex waits: the plan may interrupt n2, and link eth2 on n1 has no carrier");
+  edit_bridge("n1", "port");
+  EXPECT_TRUE(outcome().starts_with("bridge/n1/br-ex\nbridge/n2/br-ex-needs-n1 < bridge/n1/br-ex\n"))
+      << outcome();
+}
+
+TEST_F(GatewayProtectionTest, a_change_that_keeps_the_flows_does_not_wait_for_the_standby) {
+  set_carrier("n1", false);
+  add({kChassisKind, "n2"}, "n2", "external_ids:ovn-remote");
+  EXPECT_EQ(outcome(), "chassis/n2:run\n");
+}
+
+TEST_F(GatewayProtectionTest, one_of_two_drained_gateways_stays) {
+  drain("n1");
+  drain("n2");
+  EXPECT_EQ(outcome(), "chassis/n2 waits: draining n2 stops its last chassis");
+}
+
+TEST_F(GatewayProtectionTest, a_move_waits_for_the_steps_of_its_node) {
+  const ResourceId member{"ha-chassis", "g/n1"};
+  add(member, kCluster, "priority");
+  edit_bridge("n1", "port");
+  const resources::Context live = context();
+  const Duties duties(plan_, live, resources::live_model(live));
+  protect_gateways(plan_, live, duties, {{{member}, "n1", duties.all().begin()->first}});
+  std::set<std::string> needs;
+  for (const StepNeed& need : plan_.steps.back().needs) needs.insert(need.step);
+  EXPECT_EQ(plan_.steps.back().id, member.text());
+  EXPECT_EQ(needs,
+            (std::set<std::string>{"bridge/n1/br-ex", "bridge/n1/br-ex-works", "ha-chassis/g/n1-needs-n1"}));
+}
+
+TEST(GatewayPrecautions, are_no_way_to_smuggle_a_write_into_a_saved_plan) {
+  const auto setting = [](Database database, const char* table, const char* status) {
+    return is_gateway_precaution(Transact{database, {ovsdb::Update{table, {}, {{"status", status}}}}});
+  };
+  EXPECT_TRUE(setting(Database::southbound, "BFD", "down"));
+  EXPECT_FALSE(setting(Database::southbound, "BFD", "up"));
+  EXPECT_FALSE(setting(Database::southbound, "Service_Monitor", "down"));
+  EXPECT_FALSE(setting(Database::northbound, "BFD", "down"));
+  EXPECT_FALSE(is_gateway_precaution(StopChassis{}));
+}
+
+}  // namespace
+}  // namespace kiln::planner::gateway_protection_test
