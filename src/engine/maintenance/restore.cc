@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <functional>
+#include <set>
 #include <utility>
 
 #include "base/text.h"
@@ -11,6 +13,8 @@
 #include "engine/maintenance/maintenance.h"
 #include "engine/safety/safeguards.h"
 #include "engine/safety/turn.h"
+#include "resources/central/client_reset.h"
+#include "resources/context.h"
 
 namespace kiln::engine {
 namespace {
@@ -63,16 +67,67 @@ Result<Report> restore_until_equal(const std::function<Result<RestorePlan>()>& c
   }
 }
 
-}  // namespace
+/// Plans only the changes of some kinds, with those that they need. It may create the northbound database.
+std::expected<Planned, Refusal> plan_kinds(std::set<std::string> kinds, RunInput desired, Session& session) {
+  desired.options.scope.kinds = std::move(kinds);
+  desired.options.new_database = true;
+  Result<Planned> planned = plan(desired, session.seams(), session.limits());
+  if (!planned) return std::unexpected(Refusal{Ending::failed, planned.error().text()});
+  return std::move(*planned);
+}
 
-std::expected<Report, Refusal> restore_backup(const std::string& folder, const std::string& identity,
-                                              std::optional<Database> only, const RunInput& desired,
-                                              Session& session, const Policy& policy, Observer& observer) {
-  const Tools tools(desired);
-  const Result<Backup> backup = open_backup_of(desired, folder, identity, only, tools, session.files());
-  if (!backup) return std::unexpected(Refusal{Ending::failed, backup.error().text()});
+/// Runs a plan of plan_kinds(), which must be complete.
+std::optional<Refusal> run_whole(const Planned& planned, const Admission& admission, Session& session,
+                                 const Policy& policy, Observer& observer) {
+  observer.found(planned.diags);
+  if (planned.diags.has_errors()) return Refusal{Ending::invalid};
+  observer.show(planned);
+  for (const Change& change : planned.plan.changes)
+    if (change.verb == Verb::defer) return Refusal{Ending::failed, change.id.text() + ": " + change.why};
+  if (auto refusal = admit(planned.plan, planned.desired, admission, policy, session, observer))
+    return refusal;
+  if (all_done(run_steps(planned.plan, planned.desired, policy.command, session, observer).steps))
+    return std::nullopt;
+  return Refusal{Ending::partly, "not all steps were done", "run the same command again to resume"};
+}
+
+/// Creates the databases that are lost. They have no listener yet, so no client sees them before the restore.
+/// Returns true if a database is new.
+std::expected<bool, Refusal> create_lost_databases(const RunInput& desired, Session& session,
+                                                   const Policy& policy, Observer& observer) {
+  auto planned = plan_kinds({kDatabaseKind}, desired, session);
+  if (!planned) return std::unexpected(std::move(planned.error()));
+  std::vector<std::string> unplaced;  // the plan has them
+  const resources::Placement placement = resources::place(planned->desired, planned->facts, unplaced);
+  const resources::Context context(planned->desired, placement, planned->facts);
+  const auto is_lost = [&](Database database) { return !resources::trace_of_use(context, database).empty(); };
+  if (!makes_databases(planned->plan) && std::ranges::none_of(kClustered, is_lost)) return false;
+  if (planned->plan.empty()) return true;
+  const auto confirm = [&] {
+    const auto refusal = check_authority(planned->plan, session.authority());
+    return refusal ? refusal : check_loss_accepted(planned->plan, policy, observer);
+  };
+  if (auto refusal =
+          run_whole(*planned, {confirm, [] { return std::optional<Refusal>(); }}, session, policy, observer))
+    return std::unexpected(std::move(*refusal));
+  return true;
+}
+
+/// Opens restored databases to their clients.
+std::optional<Refusal> reset_clients(const RunInput& desired, Session& session, const Policy& policy,
+                                     Observer& observer) {
+  const auto planned = plan_kinds({resources::kContentsKind, resources::kClientResetKind}, desired, session);
+  if (!planned) return planned.error();
+  const auto is_approved = [] { return std::optional<Refusal>(); };
+  return planned->plan.empty() ? std::nullopt
+                               : run_whole(*planned, {is_approved, is_approved}, session, policy, observer);
+}
+
+std::expected<Report, Refusal> restore_rows(const Backup& backup, std::optional<Database> only,
+                                            const RunInput& desired, Session& session, const Policy& policy,
+                                            Observer& observer) {
   const auto compare = [&] {
-    return plan_restore(desired, *backup,
+    return plan_restore(desired, backup,
                         one_or_both(desired.connects_directly() ? Database::northbound : only),
                         session.files(), session.seams(), session.limits());
   };
@@ -85,7 +140,7 @@ std::expected<Report, Refusal> restore_backup(const std::string& folder, const s
                     " were compared; the backup's other rows are never restored");
     return Report{};
   }
-  observer.show_restore(*backup, *shown);
+  observer.show_restore(backup, *shown);
   const auto confirm = [&] { return check_loss_accepted(shown->plan, policy, observer); };
   const auto back_up = [&]() -> std::optional<Refusal> {
     const Result<Backup> present =
@@ -100,6 +155,26 @@ std::expected<Report, Refusal> restore_backup(const std::string& folder, const s
   if (report) return std::move(*report);
   return std::unexpected(Refusal{Ending::partly, report.error().text(),
                                  "some rows may have been restored; run the same command again to resume"});
+}
+
+}  // namespace
+
+std::expected<Report, Refusal> restore_backup(const std::string& folder, const std::string& identity,
+                                              std::optional<Database> only, const RunInput& desired,
+                                              Session& session, const Policy& policy, Observer& observer) {
+  const Tools tools(desired);
+  const Result<Backup> backup = open_backup_of(desired, folder, identity, only, tools, session.files());
+  if (!backup) return std::unexpected(Refusal{Ending::failed, backup.error().text()});
+  const bool may_create = desired.mode() == Mode::hosts && only != Database::southbound &&
+                          backup->find(Database::northbound) != nullptr;
+  const std::expected<bool, Refusal> is_new =
+      may_create ? create_lost_databases(desired, session, policy, observer) : false;
+  if (!is_new) return std::unexpected(is_new.error());
+  std::expected<Report, Refusal> report = restore_rows(*backup, only, desired, session, policy, observer);
+  if (*is_new && report && report->succeeded())
+    if (auto refusal = reset_clients(desired, session, policy, observer))
+      return std::unexpected(std::move(*refusal));
+  return report;
 }
 
 }  // namespace kiln::engine
