@@ -103,6 +103,19 @@ void note_closed_ports(const resources::Context& context, Examination& found) {
 
 }  // namespace
 
+void note_idle_floating_ips(const Patient& patient, Examination& found) {
+  const network::Model& model = resources::live_model(patient.context);
+  std::vector<std::string> idle;
+  for (const network::Translation& one : model.translations().all())
+    if (one.is_nat() && one.row->manager() == network::Manager::configuration && !one.inner.empty())
+      for (const network::Row* port : model.ports_with(one.inner.front().ip))
+        if (port->text("type").empty() && model.share_router(*port->parent, *one.row->parent) &&
+            port->column("up").as_bool() != true)
+          idle.push_back(one.outer.ip.text() + " (" + port->label() + ')');
+  if (!idle.empty())
+    found.notes.push_back("floating IPs whose port is down: " + visible_text(names_in_short(idle)));
+}
+
 void judge_guests(const Patient& patient, Examination& found) {
   found.passed = "every attached interface is up";
   for (const auto& [name, workload] : patient.desired().workloads)

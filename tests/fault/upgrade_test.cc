@@ -42,6 +42,24 @@ TEST(Upgrade, ComesToTheSameEndWhereverItIsKilled) {
   EXPECT_THAT(run.wrong, IsEmpty());
 }
 
+TEST(Upgrade, WaitsForAChassisThatMatchesTheVersionOfNorthd) {
+  RunInput matching = four_nodes();
+  matching.nodes.at("n4").controller_options["ovn-match-northd-version"] = "true";
+  Lab lab = Story{.name = "", .first = matching, .then = upgraded(matching)}.begin();
+  apply_in_rounds(lab);
+  EXPECT_THAT(lab.remaining(),
+              Contains(AllOf(HasSubstr("packages/n4 defer"), HasSubstr("ovn-match-northd-version"))));
+  lab.cluster.host("n4").packages["ovn-host"] = "26.03.0-1";
+  EXPECT_THAT(
+      lab.plan().plan.troubles,
+      Contains(testing::Field(&Finding::evidence, HasSubstr("ovn-controller 26.03.0 ignores all changes"))));
+  lab.cluster.host("n4").packages["ovn-host"] = "25.03.0-1";
+  lab.desired.nodes.at("n4").controller_options["ovn-match-northd-version"] = "false";
+  apply_in_rounds(lab);
+  EXPECT_THAT(run_again(lab), IsEmpty());
+  EXPECT_EQ(schema(lab, Database::northbound), "7.18.0");
+}
+
 TEST(Upgrade, ConvertsOnlyWhatEveryMemberUnderstands) {
   Lab lab = Story{.name = "", .first = four_nodes(), .then = upgraded(four_nodes())}.begin();
   lab.cluster.power_off("n4");

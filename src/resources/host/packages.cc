@@ -9,6 +9,7 @@
 #include "resources/daemon.h"
 #include "resources/host/apt.h"
 #include "resources/kinds.h"
+#include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
 #include "resources/services.h"
@@ -18,6 +19,12 @@
 
 namespace kiln::resources {
 namespace {
+
+bool matches_northd_version(const Context& context, const NodeSpec& node) {
+  const auto wanted = node.controller_options.find(kMatchNorthdVersion);
+  return (wanted != node.controller_options.end() && wanted->second == "true") ||
+         switch_external_id(context.facts, node.name, kMatchNorthdVersion) == "true";
+}
 
 class Packages : public Resource {
  public:
@@ -141,6 +148,11 @@ class Packages : public Resource {
     has_controller_ = report.controller != Program::none;
     if (const auto why = upgrade.put_off.find(node.name); why != upgrade.put_off.end())
       why_not_ = why->second;
+    if (has_controller_ && !why_not_ && matches_northd_version(context, node))
+      why_not_.emplace(Reason::gate_closed,
+                       std::string(kMatchNorthdVersion) + " is true on " + node.name +
+                           ", so the new ovn-controller would bind no port until ovn-northd is upgraded too: "
+                           "first apply \"false\" for it in `controller-options`");
     if (holds_northd_) guard_ = {spec_.ovn, upgrade.centrals(), upgrade.others()};
   }
 
