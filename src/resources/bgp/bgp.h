@@ -60,8 +60,9 @@ std::string bgp_configuration(const std::string& cluster, const NodeSpec& node, 
                               const std::string& version);
 
 /// `text` without the line that turns off the helper mode of graceful restart, if kiln last loaded a
-/// configuration without such a line. Adding the line resets the sessions.
-std::string keep_helper_mode(std::string text, const BgpSpec& bgp, const std::string& last_loaded);
+/// configuration without such a line. Adding the line resets the sessions. BIRD gets its short scan time
+/// only together with another change.
+std::string keep_deployed_text(std::string text, const BgpSpec& bgp, const std::string& last_loaded);
 
 /// The other way: what such a text tells of `node.bgp`, whose daemon, interfaces and addresses are known.
 void read_bgp_configuration(const std::string& text, NodeSpec& node);

@@ -98,13 +98,24 @@ TEST(Bgp, a_released_configuration_keeps_its_helper_mode_until_graceful_restart_
     std::string released = text;
     const std::size_t line = text.rfind('\n', text.find(" graceful"));
     released.erase(line, text.find('\n', line + 1) - line);
-    EXPECT_EQ(keep_helper_mode(text, node.bgp, released), released);
-    EXPECT_EQ(keep_helper_mode(text, node.bgp, text), text);
+    EXPECT_EQ(keep_deployed_text(text, node.bgp, released), released);
+    EXPECT_EQ(keep_deployed_text(text, node.bgp, text), text);
     node.bgp.places.keys["graceful-restart"].line = 1;
-    EXPECT_EQ(keep_helper_mode(text, node.bgp, released), released) << "that release had the key too";
+    EXPECT_EQ(keep_deployed_text(text, node.bgp, released), released) << "that release had the key too";
     node.bgp.graceful_restart = true;
-    EXPECT_EQ(keep_helper_mode(text, node.bgp, bgp_configuration("edge", node, 65001, "10.3")), text);
+    EXPECT_EQ(keep_deployed_text(text, node.bgp, bgp_configuration("edge", node, 65001, "10.3")), text);
   }
+}
+
+TEST(Bgp, a_released_bird_gets_the_short_scan_time_with_its_next_change) {
+  const NodeSpec node = speaker("bird");
+  const std::string text = bgp_configuration("edge", node, 65001, "3.1");
+  std::string released = text;
+  for (int family = 0; family < 2; ++family) released.erase(released.find("scan time 2; "), 13);
+  EXPECT_EQ(keep_deployed_text(text, node.bgp, ""), text);
+  EXPECT_EQ(keep_deployed_text(text, node.bgp, "# header\n" + released), released);
+  const std::string changed = bgp_configuration("edge", node, 65002, "3.1");
+  EXPECT_EQ(keep_deployed_text(changed, node.bgp, "# header\n" + released), changed);
 }
 
 TEST(Bgp, names_of_links_fit_the_kernel) {

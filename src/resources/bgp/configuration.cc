@@ -37,20 +37,21 @@ std::string router_id(const NodeSpec& node) {
   return fmt::format("10.{}.{}.{}", number >> 16 & 255, number >> 8 & 255, number & 255);
 }
 
+constexpr std::string_view kBirdScan = "scan time 2; ";
+
 /// Only what OVN has put into the table leaves: the node is no way from one peer to another. OVN's routes
 /// (RTPROT_OVN, 84) get a preference above BGP's 100. Otherwise the same prefix from another gateway would
 /// replace them, and the node would stop advertising it.
 std::string bird_family(const BgpSpec& bgp, const AddressFamily& family) {
   // After a quick change of sessions, BIRD 3.1 may leave a route in the kernel until its next scan, which is
-  // every 60 s by default. Nodes without a numbered link keep the text that their saved plans have.
-  const char* const scan = bgp.links.empty() ? "" : "scan time 2; ";
+  // every 60 s by default.
   std::string text = fmt::format(
       "protocol kernel kernel{0} {{ vrf \"{1}\"; kernel table {2}; {4}learn; merge paths yes; ipv{0} {{ "
       "import "
       "filter {{ if krt_source = 84 then preference = 200; accept; }}; export "
       "where source = RTS_BGP; }}; }}\n"
       "filter export{0} {{ if source = RTS_INHERIT{3} then accept; reject; }}\n",
-      family.number, kVrf, *bgp.vrf, bgp.advertises("default") ? "" : " && net.len > 0", scan);
+      family.number, kVrf, *bgp.vrf, bgp.advertises("default") ? "" : " && net.len > 0", kBirdScan);
   std::vector<std::string> networks = imported(bgp, family);
   for (std::string& network : networks)
     if (network != family.everything) network += '+';
@@ -240,11 +241,15 @@ void read_configured(const std::string& line, const std::vector<BgpLink>& links,
 
 }  // namespace
 
-std::string keep_helper_mode(std::string text, const BgpSpec& bgp, const std::string& last_loaded) {
-  if (last_loaded.empty() || last_loaded.contains(" graceful")) return text;
+std::string keep_deployed_text(std::string text, const BgpSpec& bgp, const std::string& last_loaded) {
+  if (last_loaded.empty()) return text;
   const std::string_view line = bgp.daemon == "frr" ? kFrrNoHelper : kBirdNoHelper;
-  if (const std::size_t at = text.find(line); at != std::string::npos) text.erase(at, line.size());
-  return text;
+  if (const std::size_t at = text.find(line); at != std::string::npos && !last_loaded.contains(" graceful"))
+    text.erase(at, line.size());
+  std::string without_scan = text;
+  for (auto at = without_scan.find(kBirdScan); at != std::string::npos; at = without_scan.find(kBirdScan))
+    without_scan.erase(at, kBirdScan.size());
+  return last_loaded.contains(without_scan) ? without_scan : text;
 }
 
 void read_bgp_configuration(const std::string& text, NodeSpec& node) {

@@ -43,7 +43,7 @@ class BgpDaemon : public Resource {
     text_ = bgp_configuration(context.desired.cluster.name, node, asn,
                               upstream_version(context.facts, host(), package_.package));
     if (const auto* last = context.facts.seen<FileSeen>(host(), last_bgp_configuration(daemon_)))
-      text_ = keep_helper_mode(std::move(text_), node.bgp, last->content);
+      text_ = keep_deployed_text(std::move(text_), node.bgp, last->content);
   }
 
   std::vector<Probe> probes() const override {
