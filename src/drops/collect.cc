@@ -29,8 +29,9 @@ namespace {
 
 std::vector<Probe> row_probes() {
   std::vector<Probe> probes = engine::address_probes();
-  for (const RowKind* kind : {&catalog::acl(), &catalog::switch_acl(), &catalog::port_group(),
-                              &catalog::meter(), &catalog::meter_band(), &catalog::static_route()})
+  for (const RowKind* kind :
+       {&catalog::acl(), &catalog::switch_acl(), &catalog::port_group(), &catalog::meter(),
+        &catalog::meter_band(), &catalog::static_route(), &catalog::nat(), &catalog::load_balancer()})
     probes.push_back({kCluster, resources::look_of(*kind)});
   return probes;
 }

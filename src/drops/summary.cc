@@ -17,6 +17,7 @@
 #include "catalog/catalog.h"
 #include "config/sugar/wiring.h"
 #include "network/model.h"
+#include "network/translations.h"
 
 namespace kiln::drops {
 namespace {
@@ -80,6 +81,12 @@ Result<Selection> select(const Filter& filter, const Desired& desired, const net
                          const RuleFinder& finder, const std::vector<NodeLog>& logs) {
   KILN_TRY_ASSIGN(Names ports, select_ports(filter.ports, desired, model));
   Selection selection{.ports = std::move(ports), .groups = {}, .rules = {}, .addresses = filter.addresses};
+  // Most rules see a packet only after its address was translated.
+  for (const network::Translation& one : model.translations().all())
+    if (std::ranges::any_of(filter.addresses,
+                            [&](const Prefix& wanted) { return wanted.contains(one.outer.ip); }))
+      for (const network::ServiceAddress& inner : one.inner)
+        selection.addresses.push_back(Prefix::of(inner.ip));
   if (filter.groups.empty() && filter.rules.empty()) return selection;
   Names groups;
   Names rules;
@@ -138,6 +145,11 @@ void add_totals(Summary& summary) {
   summary.ports = sorted_totals(std::move(ports));
 }
 
+/// Generated ACLs that enforce no policy, and that no key lets log.
+bool is_housekeeping(const std::string& label) {
+  return label.ends_with("/arp.others") || label.contains("/no-resolver.");
+}
+
 void add_logging_state(const RuleFinder& finder, const Selection& selection, Summary& summary) {
   Names unlogged;
   for (const network::Row* acl : finder.dropping_acls()) {
@@ -146,7 +158,7 @@ void add_logging_state(const RuleFinder& finder, const Selection& selection, Sum
       continue;
     if (acl->flag("log"))
       ++summary.logging_rules;
-    else
+    else if (!is_housekeeping(acl->label()))
       unlogged.insert(acl->label());
   }
   summary.unlogged_rules = {unlogged.begin(), unlogged.end()};

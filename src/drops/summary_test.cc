@@ -157,6 +157,32 @@ TEST(DropSummary, counts_an_allowed_packet_only_for_audit_mode) {
   EXPECT_EQ(network.summary()->would_drop, 1U);
 }
 
+TEST(DropSummary, follows_a_floating_ip_and_takes_the_log_of_an_uplink) {
+  const std::string tables = R"(
+[switches.web]
+subnet = "10.0.1.0/24"
+router = "edge"
+ports = { c = { security-groups = ["g"] }, d = { security-groups = ["g"] } }
+[security-groups.g]
+log = true
+[routers.edge.floating-ips]
+"203.0.113.13" = "web/c"
+[[routers.edge.uplink]]
+physnet = "public"
+address = "203.0.113.2/24"
+gateway = "203.0.113.1"
+nodes = ["n1"]
+snat = "auto"
+)";
+  LoggedNetwork network(tables);
+  network.log("g/ingress.drop", "198.51.100.7", "web/c", syn_to(22), 7);
+  network.log("g/ingress.drop", "198.51.100.7", "web/d", syn_to(22), 1);
+  EXPECT_EQ(network.summary({.addresses = {*Prefix::parse("203.0.113.13")}}).value().dropped, 7U);
+  EXPECT_EQ(network.summary().value().unlogged_rules,
+            (Lines{"uplink.edge/inbound.drop", "uplink.edge/inbound.spoofed"}));
+  EXPECT_EQ(LoggedNetwork(tables + "log = true\n").summary().value().unlogged_rules, Lines{});
+}
+
 TEST(DropSummary, filters) {
   LoggedNetwork network(tenant("a") + tenant("b"));
   network.log("a_db/ingress.drop", "a-web/web1", "a-db/db1", syn_to(22), 1);

@@ -82,6 +82,11 @@ void describe(Visitor& visit, UplinkSpec& uplink) {
        .doc = "If false, packets from outside may have a source in the networks of the router and its peers.",
        .example = "false"},
       uplink.source_check);
+  visit({.name = "log",
+         .doc = "If true, the packets that the uplink drops are logged, at a limited rate. `kiln drops` "
+                "shows them.",
+         .example = "true"},
+        uplink.log);
   visit(description_field(), FreeText{});
 }
 

@@ -149,6 +149,7 @@ struct UplinkSpec {
   std::optional<int> mtu;             ///< 0: no limit; unset: the least MTU of the router's networks
   bool announce = true;
   bool source_check = true;
+  bool log = false;
   int order = 0;
   Places places;
 

@@ -133,8 +133,10 @@ CommandSpec drops_command() {
             take_drops_value<&DropsArguments::groups>, true},
            {"--rule", "RULE", "only this rule, such as web/ingress.drop; repeatable", nullptr,
             take_drops_value<&DropsArguments::rules>, true},
-           {"--address", "ADDRESS", "only packets from or to this IP address or network; repeatable", nullptr,
-            take_drops_address, true},
+           {"--address", "ADDRESS",
+            "only packets from or to this IP address or network, or the targets that it is translated to; "
+            "repeatable",
+            nullptr, take_drops_address, true},
            kOnlyNode,
            {"--log", "FILE",
             "read this log of ovn-controller and its rotated copies, not the logs of the nodes; repeatable",

@@ -108,6 +108,18 @@ RowSpec* Expansion::add(const RowKind& kind, const std::string& key, RowValues v
   return &row;
 }
 
+void Expansion::log(RowSpec& acl, const char* severity) {
+  const std::string meter = "acl-log." + desired_.cluster.name;
+  acl["log"] = true;
+  acl["severity"] = severity;
+  acl["meter"] = meter;
+  if (desired_.find(catalog::meter(), meter)) return;
+  at(acl.places.self, "log limit of security groups");
+  add(catalog::meter(), meter, {{"unit", "pktps"}, {"fair", true}});
+  add(catalog::meter_band(), meter + "/limit", {{"action", "drop"}, {"rate", std::int64_t{100}}});
+  at(acl.places.self, acl.origin);
+}
+
 void Expansion::set_default(RowSpec& row, const char* key, RowValue value) {
   if (row.places.has(key)) return;
   row[key] = std::move(value);

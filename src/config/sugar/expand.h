@@ -39,6 +39,9 @@ class Expansion {
   }
   /// Returns the new row. If the key is taken, it reports that and returns null.
   RowSpec* add(const RowKind& kind, const std::string& key, RowValues values = {});
+  /// Turns on the log of an ACL. A meter keeps a flood of packets from overloading ovn-controller; each ACL
+  /// has its own rate.
+  void log(RowSpec& acl, const char* severity);
   /// Sets a key of a row, unless the user did.
   void set_default(RowSpec& row, const char* key, RowValue value);
   /// Adds a name to a list of a row, unless the list has it. Between two calls, nothing else may change that

@@ -42,11 +42,12 @@ std::string uplink_name(const RowSpec& router) {
 void add_inbound_acl(Expansion& to, const RowSpec& router, const std::string& name, int priority,
                      const std::string& match, const char* action) {
   const std::string on = uplink_name(router);
-  to.add(catalog::switch_acl(), on + '/' + name,
-         {{"direction", "from-lport"},
-          {"priority", std::optional(priority)},
-          {"match", "inport == " + match_string(on + "-localnet") + " && " + match},
-          {"action", action}});
+  RowSpec* acl = to.add(catalog::switch_acl(), on + '/' + name,
+                        {{"direction", "from-lport"},
+                         {"priority", std::optional(priority)},
+                         {"match", "inport == " + match_string(on + "-localnet") + " && " + match},
+                         {"action", action}});
+  if (acl != nullptr && name == "inbound.drop" && router.uplinks.front().log) to.log(*acl, "warning");
 }
 
 /// Open vSwitch stops flooding a frame after 4,096 table lookups, and an ARP request takes about 65 in each

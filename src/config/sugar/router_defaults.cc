@@ -302,11 +302,12 @@ class RouterDefaults {
     const std::string port = uplink().uses_bgp() ? "outport == " + match_string(uplink_->switch_port->name())
                                                  : "inport == " + match_string(on + "-localnet");
     to_.at(uplink().places.at("source-check"), "uplink of router " + router_.name);
-    to_.add(catalog::switch_acl(), on + "/inbound.spoofed",
-            {{"direction", uplink().uses_bgp() ? "to-lport" : "from-lport"},
-             {"priority", std::optional(1002)},
-             {"match", port + " && " + sources.term("src")},
-             {"action", "drop"}});
+    RowSpec* acl = to_.add(catalog::switch_acl(), on + "/inbound.spoofed",
+                           {{"direction", uplink().uses_bgp() ? "to-lport" : "from-lport"},
+                            {"priority", std::optional(1002)},
+                            {"match", port + " && " + sources.term("src")},
+                            {"action", "drop"}});
+    if (acl != nullptr && uplink().log) to_.log(*acl, "warning");
     if (uplink().uses_bgp())
       to_.desired().default_settings.push_back({&catalog::switch_acl(), on + "/inbound.spoofed", ""});
   }

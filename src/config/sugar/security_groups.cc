@@ -162,20 +162,7 @@ class GroupRules {
     RowSpec* acl =
         is_audit() ? add_acl(side, side + ".would-drop", network::kWouldDropPriority, "ip", "allow-related")
                    : add_acl(side, side + ".drop", network::kDropPriority, "ip", "drop");
-    if (acl && (is_audit() || group_.log)) log(*acl, "warning");
-  }
-
-  /// A meter keeps a flood of packets from overloading ovn-controller. Each ACL has the rate for itself.
-  void log(RowSpec& acl, const char* severity) {
-    const std::string meter = "acl-log." + to_.desired().cluster.name;
-    acl["log"] = true;
-    acl["severity"] = severity;
-    acl["meter"] = meter;
-    if (to_.desired().find(catalog::meter(), meter)) return;
-    to_.at(acl.places.self, "log limit of security groups");
-    to_.add(catalog::meter(), meter, {{"unit", "pktps"}, {"fair", true}});
-    to_.add(catalog::meter_band(), meter + "/limit", {{"action", "drop"}, {"rate", std::int64_t{100}}});
-    to_.at(acl.places.self, acl.origin);
+    if (acl && (is_audit() || group_.log)) to_.log(*acl, "warning");
   }
 
   void add_rule(const std::string& side, const SecurityRule& rule) {
@@ -202,7 +189,7 @@ class GroupRules {
     const std::string match = network::rule_match(is_ingress, peers, services, hairpin);
     to_.at(rule.places.self, origin());
     if (RowSpec* acl = add_acl(side, name, network::kRulePriority, match, "allow-related"); acl && rule.log)
-      log(*acl, "info");
+      to_.log(*acl, "info");
   }
 
   /// Returns false after an error. A peer without any address is an error, since it must not mean all.

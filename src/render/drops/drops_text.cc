@@ -167,9 +167,9 @@ class Page {
 
   std::string logging() const {
     if (!summary_.unlogged_rules.empty())
-      return one_line(fmt::format(
-                 "The drops of {} are not logged. Set `log = true` on the security group or ACL, and apply.",
-                 names_in_short(summary_.unlogged_rules))) +
+      return one_line(fmt::format("The drops of {} are not logged. Set `log = true` on the security group, "
+                                  "uplink or ACL, and apply.",
+                                  names_in_short(summary_.unlogged_rules))) +
              '\n';
     return summary_.logging_rules == 0 && summary_.rules.empty()
                ? "No rule logs drops. Set `log = true` on a security group, or on an ACL that drops, and "
