@@ -100,6 +100,27 @@ def edit_bridges(run):
     return text
 
 
+def unplug_gateway(run):
+    """A mistake that the next apply corrects: a gateway's bridge gets no NIC, or one that leads nowhere."""
+    if run.fault:
+        return None
+    name, nic = run.chance.choice([active_of(run.deployment)] * 2 + [standby_of(run.deployment)]), run.chance.choice(["", "eth9"])
+    run.site.on(name, "ip link show eth9 || ip link add eth9 type veth peer name nowhere; ip link set nowhere up")
+    run.deployment.nodes[name].nic = nic
+    run.apply_in_vain()
+    run.deployment.nodes[name].nic = "eth2"
+    run.apply()
+    return f'port = "{nic}" on {name}, and back'
+
+
+def renumber_underlay(run):
+    if run.fault or has_one_gateway(run.deployment):
+        return None
+    run.deployment.is_renumbered = not run.deployment.is_renumbered
+    run.apply()
+    return "move the tunnels of all nodes to another subnet"
+
+
 def edit_chassis(run):
     run.deployment.probe_ms = 70000 - run.deployment.probe_ms
     run.apply()
@@ -167,6 +188,19 @@ def lose_southbound(run):
     return "lose the southbound files"
 
 
+def lose_southbound_and_apply_part(run):
+    """A port that is added late gets another tunnel key in a new database."""
+    if run.fault:
+        return None
+    run.deployment.has_early_port = not run.deployment.has_early_port
+    run.apply()
+    lose_files(run, "sb")
+    part = [run.chance.choice(["--exclude", "--node"]), run.chance.choice(run.deployment.names(state="present"))]
+    run.apply_in_vain(*part)
+    run.apply()
+    return f"lose the southbound files, and apply with {' '.join(part)} first"
+
+
 def lose_northbound(run):
     if run.fault:
         return None
@@ -190,4 +224,5 @@ OPERATIONS = {operation.__name__.replace("_", "-"): (operation, weight) for oper
     (drain_active_gateway, 4), (drain_other_node, 2), (end_maintenance, 10), (reboot_active_gateway, 2), (reboot_two_nodes, 1),
     (add_or_remove_node, 1), (move_central, 2), (add_or_remove_chassis, 1), (edit_bridges, 3), (edit_chassis, 1),
     (swap_gateways, 2), (edit_network, 3), (renew, 1), (rotate_ca, 1), (upgrade, 1), (restore, 1), (lose_southbound, 2),
-    (lose_northbound, 2)]}
+    (lose_northbound, 2), (lose_southbound_and_apply_part, 1), (renumber_underlay, 1),
+    (unplug_gateway, 1)]}

@@ -52,6 +52,7 @@ class Node:
     chassis: bool = True
     state: str = "present"
     bridge: str = "br-ex"
+    nic: str = "eth2"  # of that bridge
 
 
 @dataclass
@@ -60,11 +61,13 @@ class Deployment:
     gateways: list = field(default_factory=lambda: ["n1", "n2"])
     is_port_open: bool = True  # EDITED_PORT
     bridge_mtu: int = 1500
+    is_renumbered: bool = False  # the tunnels use another subnet than the lab's
     probe_ms: int = 30000
     release: str = ""
     batch: int = 0
     refuses_losses: bool = False
     spare_switches: int = 0
+    has_early_port: bool = False  # a port whose name sorts before those of the guests
     # The nodes whose guests open connections to the outside. The switch learns the router's MAC address from each packet, so
     # busy guests elsewhere would hide a node that wrongly draws the traffic.
     talkers: tuple = HOSTS
@@ -97,6 +100,8 @@ class Deployment:
         switches = {name: {"subnet": f"{network}.0/24", "router": "edge", "dns-servers": NEXT_HOP, "ports": {
             guest: {"ip": address_of(guest), "security-groups": ["guests"]} for guest in guests if guest[0] == letter}}
             for letter, (name, network) in SWITCHES.items()}
+        for switch in switches.values() if self.has_early_port else []:
+            switch["ports"]["a0"] = {}
         spares = {f"spare{n}": {"subnet": f"10.1.{n}.0/24", "router": "edge", "dns-servers": NEXT_HOP}
                   for n in range(self.spare_switches)}
         tables = {
@@ -120,7 +125,10 @@ class Deployment:
         if node.state == "absent":
             return {"address": of_lab["address"], "state": "absent"}
         table = of_lab | {"state": node.state, "services": ["central"] * node.central + ["chassis"] * node.chassis + ["switch"]}
+        if self.is_renumbered:
+            address = "198.18.0." + of_lab["encap"]["ip"].split(".")[-1]
+            table |= {"encap": {"ip": address}, "bridges": {"br-phys": of_lab["bridges"]["br-phys"] | {"address": f"{address}/24"}}}
         if name in self.gateways:
-            uplink = {"datapath": "netdev", "port": "eth2", "physnet": "public", "mtu": self.bridge_mtu}
+            uplink = {"datapath": "netdev", "physnet": "public", "mtu": self.bridge_mtu} | ({"port": node.nic} if node.nic else {})
             table["bridges"] = table["bridges"] | {node.bridge: uplink}
         return table

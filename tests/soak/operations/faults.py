@@ -42,6 +42,13 @@ def standby_without_controller(site, deployment, chance):
     return stopped(site, node, "ovn-controller") if deployment.nodes[node].state == "present" else None
 
 
+def active_disconnected(site, deployment, chance):
+    node = active_of(deployment)
+    site.on(node, "nft 'add table inet soak; add chain inet soak out { type filter hook output priority 0; }; "
+                  "add rule inet soak out tcp dport 6642 reject with tcp reset'")
+    return Fault(f"ovn-controller on {node} is disconnected", lambda: site.on(node, "nft destroy table inet soak"), frozenset({node}))
+
+
 def member_stopped(site, deployment, chance):
     return stopped(site, chance.choice(deployment.names(central=True)), chance.choice(["ovn-ovsdb-server-nb", "ovn-ovsdb-server-sb"]))
 
@@ -62,5 +69,5 @@ def standby_of(deployment):
 
 
 FAULTS = {fault.__name__.replace("_", "-"): fault for fault in (
-    standby_without_carrier, standby_behind_dead_port, standby_without_controller, active_without_carrier, member_stopped,
-    host_cut_off)}
+    standby_without_carrier, standby_behind_dead_port, standby_without_controller, active_without_carrier, active_disconnected,
+    member_stopped, host_cut_off)}

@@ -69,6 +69,13 @@ class Run:
         self.named |= {loss["subject"] for loss in losses if loss["status"] != "deferred"}
         self.command("apply", "--auto-approve", "--allow-loss", "node/*", *options)
 
+    def apply_in_vain(self, *options):
+        """An apply that may fail. The hosts then stay as they are for longer than a failover."""
+        is_complete, may_wait, self.may_wait = self.is_complete, self.may_wait, True
+        self.apply(*options)
+        time.sleep(requirements.FAILOVER + 1)
+        self.is_complete, self.may_wait = is_complete, may_wait
+
     def reboot(self, nodes):
         self.kill_after = 0  # a node whose reboot is killed stays stopped until the next apply
         code, output = self.command("reboot", "--auto-approve", "--allow-loss", "node/*", "--node", ",".join(nodes))
