@@ -60,6 +60,13 @@ TEST(Upgrade, WaitsForAChassisThatMatchesTheVersionOfNorthd) {
   EXPECT_EQ(schema(lab, Database::northbound), "7.18.0");
 }
 
+TEST(Upgrade, DoesNotWaitForAMatchingChassisBesideTheOnlyNorthd) {
+  RunInput alone = deployment(1);
+  alone.nodes.at("n1").controller_options["ovn-match-northd-version"] = "true";
+  Lab lab = Story{.name = "", .first = alone, .then = upgraded(alone)}.begin();
+  EXPECT_EQ(lab.plan().plan.find_change({"packages", "n1"})->verb, Verb::update);
+}
+
 TEST(Upgrade, ConvertsOnlyWhatEveryMemberUnderstands) {
   Lab lab = Story{.name = "", .first = four_nodes(), .then = upgraded(four_nodes())}.begin();
   lab.cluster.power_off("n4");

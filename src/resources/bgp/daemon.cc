@@ -39,7 +39,8 @@ class BgpDaemon : public Resource {
         password_(node.bgp.password.text()),
         package_{bgp_package(node, context.facts)},
         header_(file_header(context.desired.cluster.name, id().text())),
-        adopts_(context.desired.cluster.adopt) {
+        adopts_(context.desired.cluster.adopt),
+        is_drained_(node.drained()) {
     text_ = bgp_configuration(context.desired.cluster.name, node, asn,
                               upstream_version(context.facts, host(), package_.package));
     if (const auto* last = context.facts.seen<FileSeen>(host(), last_bgp_configuration(daemon_)))
@@ -112,7 +113,8 @@ class BgpDaemon : public Resource {
                            bgp_daemon_mark(daemon_).path},
                  .links = {},
                  .within_s = 60});
-    if (!has_session(facts, host(), daemon_) && !facts.seen(host(), bgp_daemon_mark(other())))
+    if (is_drained_ ||
+        (!has_session(facts, host(), daemon_) && !facts.seen(host(), bgp_daemon_mark(other()))))
       return only(std::move(step));
     // What cuts one node from its peers does not come to the next.
     step.gates.push_back({host(), BgpEstablished{daemon_}, Duration{45000}});
@@ -142,6 +144,7 @@ class BgpDaemon : public Resource {
   std::string header_;
   std::string text_;
   bool adopts_;
+  bool is_drained_;  ///< its sessions pass through br-int, and so they end
 };
 
 /// `successor`: the package of the daemon that takes its place, or "".

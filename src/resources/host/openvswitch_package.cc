@@ -73,7 +73,8 @@ class OpenVswitchPackage : public Resource {
         why_it_waits_(turns.why_no_place.empty() ? why_canaries_soak(context, node.name)
                                                  : turns.why_no_place),
         batch_(turns.batch) {
-    if (has_session(context.facts, node.name, node.bgp.daemon)) bgp_daemon_ = node.bgp.daemon;
+    if (!node.drained() && has_session(context.facts, node.name, node.bgp.daemon))
+      bgp_daemon_ = node.bgp.daemon;
     if (runs_relay(context.desired, context.placement, node.name)) relay_ = relay_gate(context, node);
     // Where only some centrals have a later one, no database is converted before all do.
     const bool differ = !why_servers_differ(turns.reports).empty();

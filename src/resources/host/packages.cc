@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "base/version.h"
 #include "model/step_role.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/central.h"
@@ -9,6 +10,7 @@
 #include "resources/daemon.h"
 #include "resources/host/apt.h"
 #include "resources/kinds.h"
+#include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
@@ -148,12 +150,21 @@ class Packages : public Resource {
     has_controller_ = report.controller != Program::none;
     if (const auto why = upgrade.put_off.find(node.name); why != upgrade.put_off.end())
       why_not_ = why->second;
-    if (has_controller_ && !why_not_ && matches_northd_version(context, node))
+    if (has_controller_ && !why_not_ && matches_northd_version(context, node) &&
+        leaves_northd_behind(context))
       why_not_.emplace(Reason::gate_closed,
                        std::string(kMatchNorthdVersion) + " is true on " + node.name +
                            ", so the new ovn-controller would bind no port until ovn-northd is upgraded too: "
                            "first apply \"false\" for it in `controller-options`");
     if (holds_northd_) guard_ = {spec_.ovn, upgrade.centrals(), upgrade.others()};
+  }
+
+  /// True if the new version differs from that of an ovn-northd which may run on another node.
+  bool leaves_northd_behind(const Context& context) const {
+    const std::string target =
+        updates_.empty() ? spec_.ovn : upstream_version(updates_.begin()->second) + '-';
+    return context.placement.centrals != std::vector{host()} &&
+           !live_model(context).global_option("northd_internal_version").starts_with(target);
   }
 
   /// The units are masked while their packages change, so that all daemons go on as they are, but for
