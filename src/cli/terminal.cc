@@ -219,6 +219,9 @@ std::string command_that_allows(const engine::Refusal& refusal, const Arguments&
   std::vector<std::string> subjects = arguments.allowed_losses;
   subjects.insert(subjects.end(), refusal.losses.begin(), refusal.losses.end());
   options += options_to_accept(subjects);
+  if (arguments.new_database) options += " --new-database";
+  if (arguments.new_database && !arguments.cluster.empty())
+    options += " --name " + quote_if_needed(arguments.cluster);
   if (arguments.require_clean) options += " --require-clean";
   if (!arguments.allowed_signers.empty()) options += " --allowed-signers " + quote(arguments.allowed_signers);
   if (arguments.allow_older) options += " --allow-older";

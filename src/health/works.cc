@@ -148,12 +148,20 @@ class Judge {
       judge_flows(node, id);
     // ovn-controller(8), debug/pause. Where the command is not known nothing is told.
     const auto* debug = facts_.seen<TextSeen>(node.name, controller_debug_look());
-    if (debug && trim(debug->text) == "paused" && !is_paused_by_kiln(facts_, node.name, kControllerName))
-      add(id, node.name, "ovn-controller is paused: changes in OVN_Southbound do not reach br-int",
-          "run `ovn-appctl -t ovn-controller debug/resume` on that node", Passing::by_hand);
+    if (debug && trim(debug->text) == "paused")
+      add_pause(id, node.name, kControllerName, "OVN_Southbound do not reach br-int", "debug/resume");
     judge_version_match(node, id);
     // What is registered follows from the keys: it is told once.
     if (!judge_overrides(node, id)) judge_encaps(node, id);
+  }
+
+  void add_pause(const ResourceId& id, const HostName& node, const std::string& daemon, const char* effect,
+                 const char* command) {
+    const bool is_kilns = is_paused_by_kiln(facts_, node, daemon);
+    add(id, node, daemon + " is paused: changes in " + effect,
+        is_kilns ? "kiln paused it to replace a database; repeat the command that was interrupted"
+                 : "run `ovn-appctl -t " + daemon + ' ' + command + "` on that node",
+        is_kilns ? Passing::after_steps : Passing::by_hand);
   }
 
   void judge_version_match(const NodeSpec& node, const ResourceId& id) {
@@ -366,10 +374,8 @@ class Judge {
         add(northd_id(name), name, "ovn-northd does not respond" + why_not(name, northd_status_look()),
             "check `journalctl -u ovn-northd` on that node, then run `systemctl restart ovn-northd`",
             Passing::after_steps);
-      else if (status == "paused" && !is_paused_by_kiln(facts_, name, kNorthdName))
-        add(northd_id(name), name,
-            "ovn-northd is paused: changes in OVN_Northbound do not reach OVN_Southbound",
-            "run `ovn-appctl -t ovn-northd resume` on that node", Passing::by_hand);
+      else if (status == "paused")
+        add_pause(northd_id(name), name, kNorthdName, "OVN_Northbound do not reach OVN_Southbound", "resume");
     }
     if (active.size() > 1)
       add(northd_id(active.front()), kCluster,
@@ -382,7 +388,8 @@ class Judge {
       add(northd_id(standby.front()), kCluster,
           "no ovn-northd is active (on standby: " + join(standby, ", ") +
               "); if this persists, an unmanaged ovn-northd holds the lock in OVN_Southbound",
-          "stop the unmanaged ovn-northd; to find it, run `ss -tn sport = :6642` on the leader");
+          "after a change of the databases, wait 20 seconds; otherwise stop the unmanaged ovn-northd: "
+          "to find it, run `ss -tn sport = :6642` on the leader");
   }
 
   /// One of ours that is no longer wanted works until it is stopped, and may have the lock; so may that of a

@@ -356,12 +356,12 @@ struct GatewayWorks {
   static constexpr const char* kType = "gateway-works";
   std::vector<GatewayPath> paths;
   bool runs = true;
-  std::vector<std::string> lost_peers = {};
+  std::vector<std::string> peers = {};
   std::string bgp_daemon = {};
   static void fields(auto& visit, auto& it) {
     visit({"paths"}, it.paths);
-    visit({"runs", "if true, ovn-controller must be connected, and BFD must be up on its tunnels"}, it.runs);
-    visit({"lost_peers", "the tunnel endpoints to which BFD may be down"}, it.lost_peers);
+    visit({"runs", "if true, ovn-controller must be connected"}, it.runs);
+    visit({"peers", "the tunnel endpoints to which BFD must be up, if it runs"}, it.peers);
     visit({"bgp_daemon", "the daemon that must have a session, or empty"}, it.bgp_daemon);
   }
   bool operator==(const GatewayWorks&) const = default;

@@ -8,9 +8,11 @@
 #include <utility>
 #include <variant>
 
+#include "base/address.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "health/live_network.h"
+#include "model/certified.h"
 #include "network/losses/losses.h"
 #include "planner/chassis_rollout.h"
 #include "planner/rolled_out.h"
@@ -155,14 +157,57 @@ network::Environment chassis_after(network::Environment chassis, const Plan& pla
 /// A new northbound database has only the rows of the configuration.
 void add_unconfigured_bindings(const resources::Context& context, const network::Model& after,
                                std::vector<Loss>& losses) {
-  const health::Bindings& bindings = health::live_bindings(context);
-  for (const auto& [port, chassis] : bindings.value_or(health::Bindings::value_type()))
+  std::map<std::string, HostName> bound = resources::bound_interfaces(context);
+  if (const health::Bindings& bindings = health::live_bindings(context))
+    bound.insert(bindings->begin(), bindings->end());
+  for (const auto& [port, chassis] : bound)
     if (after.named(catalog::logical_switch_port(), port) == nullptr &&
         after.named(catalog::logical_router_port(), port.starts_with("cr-") ? port.substr(3) : port) ==
             nullptr)
       losses.push_back({port, "its binding on " + chassis,
                         "the new northbound database has only the rows of the configuration",
                         "restore a backup with `kiln restore`"});
+}
+
+/// True if the node's tunnels start on a subnet that has none of its configured endpoints.
+bool leaves_its_subnet(const resources::Context& context, const NodeSpec& node) {
+  const auto* host = context.facts.seen<HostSeen>(node.name, HostLook{});
+  const auto has_any = [](const IpInterface& subnet, const std::vector<std::string>& addresses) {
+    return std::ranges::any_of(addresses, [&](const std::string& text) {
+      const auto address = IpAddress::parse(text);
+      return address && subnet.contains(*address);
+    });
+  };
+  const std::vector<std::string> now =
+      resources::list_elements(resources::switch_external_id(context.facts, node.name, "ovn-encap-ip"));
+  bool leaves = false;
+  for (const LinkSeen& link : host == nullptr ? std::vector<LinkSeen>() : host->links)
+    for (const std::string& address : link.addresses)
+      if (const auto subnet = IpInterface::parse(address); subnet && has_any(*subnet, now)) {
+        if (has_any(*subnet, node.encap_ips())) return false;
+        leaves = true;
+      }
+  return leaves;
+}
+
+/// The chassis that keep running, but apart from the others.
+void add_separated_chassis(const Plan& plan, const resources::Context& context, std::vector<Loss>& losses) {
+  const bool has_new_keys = change_made_to(plan, resources::contents_id(Database::southbound)) != nullptr;
+  const std::vector<const NodeSpec*> nodes = context.nodes_with("chassis");
+  for (const NodeSpec* node : nodes) {
+    if (node->drained() || nodes.size() < 2) continue;
+    const Change* const change = change_made_to(plan, resources::chassis_id(node->name));
+    if (has_new_keys && change == nullptr &&
+        change_made_to(plan, resources::client_reset_id(node->name, kControllerName)) == nullptr)
+      losses.push_back({"node/" + node->name, "its connections with the other chassis",
+                        "they change to a new southbound database, which has other tunnel keys",
+                        "apply again when it is reachable"});
+    else if (change != nullptr && change->touches("external_ids:ovn-encap-ip") &&
+             leaves_its_subnet(context, *node))
+      losses.push_back({"node/" + node->name,
+                        "its tunnels to the chassis that cannot reach its new endpoint yet",
+                        "the plan moves the endpoint to another subnet"});
+  }
 }
 
 network::Losses compare_with_live(const Plan& plan, const resources::Context& context,
@@ -174,10 +219,18 @@ network::Losses compare_with_live(const Plan& plan, const resources::Context& co
   };
   usage.name_of = resources::name_for_people;
   std::optional<Duties> duties;  // most plans do not ask
-  usage.fault_on = [&](const network::Gateway& gateway, const std::string& chassis, bool is_later) {
+  const auto duty_of = [&](const network::Gateway& gateway) -> const Duty* {
     if (!duties) duties.emplace(plan, context, rows.model());
     const auto duty = duties->all().find(gateway.row().uuid);
-    return duty == duties->all().end() ? "" : duties->fault(duty->second, chassis, is_later);
+    return duty == duties->all().end() ? nullptr : &duty->second;
+  };
+  usage.fault_on = [&](const network::Gateway& gateway, const std::string& chassis, bool is_later) {
+    const Duty* duty = duty_of(gateway);
+    return duty == nullptr ? "" : duties->fault(*duty, chassis, is_later);
+  };
+  usage.replugging = [&](const network::Gateway& gateway) {
+    const Duty* duty = duty_of(gateway);
+    return duty == nullptr ? "" : duties->replugging(*duty, duty->active, false);
   };
   for (const auto& [name, workload] : context.desired.workloads) usage.workload_ports.insert(workload.port);
   const network::Environment before = running_chassis(context);
@@ -188,6 +241,7 @@ network::Losses compare_with_live(const Plan& plan, const resources::Context& co
                   {rows.model(), after, [&]() -> const network::Report& { return rows.report(); }}, usage);
   if (change_made_to(plan, resources::contents_id(Database::northbound)) != nullptr)
     add_unconfigured_bindings(context, rows.model(), found.all);
+  add_separated_chassis(plan, context, found.all);
   const bool refuses = context.desired.safety.refuses_losses() && !context.options.destroys;
   for (Loss& loss : found.all)
     loss.status = is_accepted(context.options.allowed_losses, loss.subject) ? Loss::Status::accepted

@@ -104,6 +104,24 @@ TEST_F(LossesTest, a_drain_names_managed_and_unmanaged_ports_and_gateways) {
             "draining n2 stops the last chassis of 1 gateway: gateway router theirs (unmanaged)\n");
 }
 
+TEST_F(LossesTest, a_tunnel_endpoint_that_moves_to_another_subnet_is_a_loss) {
+  HostSeen host;
+  host.links = {{.name = "br-phys", .mac = "", .up = true, .addresses = {"198.51.100.2/24"}}};
+  overrides.set({"n2", HostLook{}}, host);
+  insert(Database::open_vswitch, "Open_vSwitch",
+         {{"external_ids", ovsdb::Value::string_map({{"ovn-encap-ip", "198.51.100.2"}})}}, "n2");
+  drain("n2");
+  desired.nodes.at("n2").state = "present";
+  plan_.changes.front().attributes = {
+      {.path = "external_ids:ovn-encap-ip", .from = {}, .to = {}, .span = {}}};
+  desired.nodes.at("n2").encap.ip = "198.51.100.9";
+  EXPECT_EQ(text_of(judge().losses), "");
+  desired.nodes.at("n2").encap.ip = "203.0.113.9";
+  EXPECT_EQ(text_of(judge().losses),
+            "node/n2 loses its tunnels to the chassis that cannot reach its new endpoint yet: the plan moves "
+            "the endpoint to another subnet\n");
+}
+
 TEST_F(LossesTest, a_drain_breaks_no_check_and_a_removal_does) {
   manage(catalog::logical_switch_port(), "a/here", {}, {});
   add_gateway({"n2"});

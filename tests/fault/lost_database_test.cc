@@ -17,18 +17,23 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
-Lab without_files_of(Database database) {
-  Lab lab(deployment(3));
-  lab.apply();
-  EXPECT_TRUE(lab.cluster.host("n1").switch_database->transact(
-      {ovsdb::Mutate{"Interface",
-                     {{"name", "==", ovsdb::Value("br-int")}},
-                     {{"external_ids", "insert", ovsdb::Value::string_map({{"ovn-installed", "true"}})}}}},
-      lab.cluster.random()));
+void lose_files(Lab& lab, Database database) {
   for (const char* node : {"n1", "n2", "n3"})
     lab.cluster.by_hand(node, {std::string(server_unit(database)), UnitVerb::stop});
   for (const char* node : {"n1", "n2", "n3"}) lab.cluster.host(node).databases.erase(database);
   lab.cluster.settle();
+}
+
+Lab without_files_of(Database database, int nodes = 3) {
+  Lab lab(deployment(nodes));
+  lab.apply();
+  EXPECT_TRUE(lab.cluster.host("n1").switch_database->transact(
+      {ovsdb::Mutate{"Interface",
+                     {{"name", "==", ovsdb::Value("br-int")}},
+                     {{"external_ids", "insert",
+                       ovsdb::Value::string_map({{"iface-id", "by-hand"}, {"ovn-installed", "true"}})}}}},
+      lab.cluster.random()));
+  lose_files(lab, database);
   return lab;
 }
 
@@ -57,6 +62,24 @@ TEST(LostDatabase, NoChassisSeesTheSouthboundBeforeNorthdHasFilledIt) {
   EXPECT_THAT(run_again(lab), IsEmpty());
 }
 
+TEST(LostDatabase, NoChassisIsLeftWithTheOldTunnelKeysSilently) {
+  Lab lab = without_files_of(Database::southbound, 4);
+  lab.desired.options.scope.only = {"n1"};
+  EXPECT_TRUE(are_in_order(lab.plan().plan, {"listener/sb:write", "client-reset/n4/ovn-controller:resume"}));
+  lab.desired.options.scope = {};
+  lab.desired.options.scope.but = {"n4"};
+  EXPECT_FALSE(are_in_order(lab.plan().plan, {"listener/sb:write"}));
+  EXPECT_FALSE(are_in_order(lab.plan().plan, {"client-reset/n1/ovn-controller:pause"}));
+  lab.desired.options.scope = {};
+  EXPECT_THAT(lab.plan_with_threads().plan.losses, IsEmpty());
+  lab.desired.options.scope.kinds = {kDatabaseKind};
+  lab.execute(lab.plan().plan);
+  lab.desired.options.scope = {};
+  lab.cluster.power_off("n4");
+  EXPECT_THAT(lab.plan_with_threads().plan.losses,
+              testing::ElementsAre(testing::Field(&Loss::subject, "node/n4")));
+}
+
 TEST(LostDatabase, ANewNorthboundNeedsTheOptionAndHasItsRowsBeforeNorthdSeesIt) {
   Lab lab = without_files_of(Database::northbound);
   const Plan refused = lab.plan().plan;
@@ -68,6 +91,14 @@ TEST(LostDatabase, ANewNorthboundNeedsTheOptionAndHasItsRowsBeforeNorthdSeesIt) 
       are_in_order(lab.plan().plan, {"client-reset/n3/ovn-northd:pause", "listener/nb:write", "rows/1",
                                      "contents/nb:fill", "client-reset/n3/ovn-northd:resume"}));
   EXPECT_THAT(run_again(lab), IsEmpty());
+}
+
+TEST(LostDatabase, WithoutBothDatabasesTheInterfacesShowWhichPortsAreLost) {
+  Lab lab = without_files_of(Database::northbound);
+  lose_files(lab, Database::southbound);
+  lab.desired.options.new_database = true;
+  EXPECT_THAT(lab.plan_with_threads().plan.losses,
+              testing::ElementsAre(testing::Field(&Loss::subject, "by-hand")));
 }
 
 TEST(LostDatabase, ANorthboundThatWasOnlyCreatedIsStillLost) {

@@ -139,6 +139,8 @@ Result<RestorePlan> plan_restore(const Desired& desired, const Backup& backup,
     KILN_TRY_ASSIGN(planner::Restore differs, desired.connects_directly()
                                                   ? restore_shared(desired, then, now)
                                                   : planner::restore_rows(database, then, now));
+    if (const auto ports = then.rows.find("Logical_Switch_Port"); ports != then.rows.end())
+      for (const auto& [uuid, row] : ports->second) restore.ports.insert(text_in(row, "name"));
     if (differs.transaction.empty()) continue;
     restore.tables[database] = std::move(differs.tables);
     Step step = rows_step(database, std::move(differs.transaction));

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <vector>
 
 #include "engine/backup/backup.h"
@@ -14,6 +15,7 @@ namespace kiln::engine {
 struct RestorePlan {
   Plan plan;
   std::map<Database, std::map<std::string, planner::RowsRestored>> tables;  ///< that differ
+  std::set<std::string> ports = {};  ///< the names of the backup's switch ports
 };
 
 /// `databases`: those to restore, in this order. Refused if the backup does not hold one, is of a newer

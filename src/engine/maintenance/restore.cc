@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -67,95 +68,120 @@ Result<Report> restore_until_equal(const std::function<Result<RestorePlan>()>& c
   }
 }
 
-/// Plans only the changes of some kinds, with those that they need. It may create the northbound database.
-std::expected<Planned, Refusal> plan_kinds(std::set<std::string> kinds, RunInput desired, Session& session) {
-  desired.options.scope.kinds = std::move(kinds);
-  desired.options.new_database = true;
-  Result<Planned> planned = plan(desired, session.seams(), session.limits());
-  if (!planned) return std::unexpected(Refusal{Ending::failed, planned.error().text()});
-  return std::move(*planned);
-}
+/// One run of `kiln restore`.
+struct Restoration {
+  const Backup& backup;
+  std::optional<Database> only;
+  const RunInput& desired;
+  Session& session;
+  const Policy& policy;
+  Observer& observer;
+  std::map<std::string, HostName> bound_ports = {};
 
-/// Runs a plan of plan_kinds(), which must be complete.
-std::optional<Refusal> run_whole(const Planned& planned, const Admission& admission, Session& session,
-                                 const Policy& policy, Observer& observer) {
-  observer.found(planned.diags);
-  if (planned.diags.has_errors()) return Refusal{Ending::invalid};
-  observer.show(planned);
-  for (const Change& change : planned.plan.changes)
-    if (change.verb == Verb::defer) return Refusal{Ending::failed, change.id.text() + ": " + change.why};
-  if (auto refusal = admit(planned.plan, planned.desired, admission, policy, session, observer))
-    return refusal;
-  if (all_done(run_steps(planned.plan, planned.desired, policy.command, session, observer).steps))
-    return std::nullopt;
-  return Refusal{Ending::partly, "not all steps were done", "run the same command again to resume"};
-}
-
-/// Creates the databases that are lost. They have no listener yet, so no client sees them before the restore.
-/// Returns true if a database is new.
-std::expected<bool, Refusal> create_lost_databases(const RunInput& desired, Session& session,
-                                                   const Policy& policy, Observer& observer) {
-  auto planned = plan_kinds({kDatabaseKind}, desired, session);
-  if (!planned) return std::unexpected(std::move(planned.error()));
-  std::vector<std::string> unplaced;  // the plan has them
-  const resources::Placement placement = resources::place(planned->desired, planned->facts, unplaced);
-  const resources::Context context(planned->desired, placement, planned->facts);
-  const auto is_lost = [&](Database database) { return !resources::trace_of_use(context, database).empty(); };
-  if (!makes_databases(planned->plan) && std::ranges::none_of(kClustered, is_lost)) return false;
-  if (planned->plan.empty()) return true;
-  const auto confirm = [&] {
-    const auto refusal = check_authority(planned->plan, session.authority());
-    return refusal ? refusal : check_loss_accepted(planned->plan, policy, observer);
-  };
-  if (auto refusal =
-          run_whole(*planned, {confirm, [] { return std::optional<Refusal>(); }}, session, policy, observer))
-    return std::unexpected(std::move(*refusal));
-  return true;
-}
-
-/// Opens restored databases to their clients.
-std::optional<Refusal> reset_clients(const RunInput& desired, Session& session, const Policy& policy,
-                                     Observer& observer) {
-  const auto planned = plan_kinds({resources::kContentsKind, resources::kClientResetKind}, desired, session);
-  if (!planned) return planned.error();
-  const auto is_approved = [] { return std::optional<Refusal>(); };
-  return planned->plan.empty() ? std::nullopt
-                               : run_whole(*planned, {is_approved, is_approved}, session, policy, observer);
-}
-
-std::expected<Report, Refusal> restore_rows(const Backup& backup, std::optional<Database> only,
-                                            const RunInput& desired, Session& session, const Policy& policy,
-                                            Observer& observer) {
-  const auto compare = [&] {
-    return plan_restore(desired, backup,
-                        one_or_both(desired.connects_directly() ? Database::northbound : only),
-                        session.files(), session.seams(), session.limits());
-  };
-  const Result<RestorePlan> shown = compare();
-  if (!shown) return std::unexpected(Refusal{Ending::failed, shown.error().text()});
-  if (shown->plan.steps.empty()) {
-    observer.tell("every row already matches the backup");
-    if (desired.connects_directly())
-      observer.tell("only rows with the ownership mark of " + desired.cluster.name +
-                    " were compared; the backup's other rows are never restored");
-    return Report{};
+  std::expected<Report, Refusal> run() {
+    if (desired.mode() != Mode::hosts) return restore_rows();
+    KILN_TRY_ASSIGN(const Planned creation, plan_kinds({kDatabaseKind}));
+    std::vector<std::string> unplaced;  // the plan has them
+    const resources::Placement placement = resources::place(creation.desired, creation.facts, unplaced);
+    const resources::Context context(creation.desired, placement, creation.facts);
+    const bool has_northbound = only != Database::southbound && backup.find(Database::northbound) != nullptr;
+    if (has_northbound) bound_ports = resources::bound_interfaces(context);
+    const auto is_lost = [&](Database database) {
+      return !resources::trace_of_use(context, database).empty();
+    };
+    if (!makes_databases(creation.plan) && std::ranges::none_of(kClustered, is_lost)) return restore_rows();
+    if (has_northbound) return restore_into_new(creation);
+    return std::unexpected(Refusal{Ending::failed,
+                                   "a database is lost, and southbound rows cannot replace it",
+                                   "run `kiln apply`, or restore the northbound database too"});
   }
-  observer.show_restore(backup, *shown);
-  const auto confirm = [&] { return check_loss_accepted(shown->plan, policy, observer); };
-  const auto back_up = [&]() -> std::optional<Refusal> {
-    const Result<Backup> present =
-        take_backup(desired, session.seams(), session.limits(), session.files(), policy.backups);
-    if (!present) return Refusal{Ending::failed, present.error().text()};
-    observer.tell("backed up the current state to " + present->folder);
-    return std::nullopt;
-  };
-  if (auto refusal = admit(shown->plan, desired, {confirm, back_up}, policy, session, observer))
-    return std::unexpected(std::move(*refusal));
-  Result<Report> report = restore_until_equal(compare, desired, session, policy, observer);
-  if (report) return std::move(*report);
-  return std::unexpected(Refusal{Ending::partly, report.error().text(),
-                                 "some rows may have been restored; run the same command again to resume"});
-}
+
+  /// Plans only the changes of some kinds, with those that they need. It may create the northbound database.
+  std::expected<Planned, Refusal> plan_kinds(std::set<std::string> kinds) const {
+    RunInput part = desired;
+    part.options.scope.kinds = std::move(kinds);
+    part.options.new_database = true;
+    Result<Planned> planned = plan(part, session.seams(), session.limits());
+    if (!planned) return std::unexpected(Refusal{Ending::failed, planned.error().text()});
+    return std::move(*planned);
+  }
+
+  /// Runs a plan of plan_kinds(), which must be complete.
+  std::expected<Report, Refusal> run_whole(const Planned& planned, const Admission& admission) const {
+    if (planned.plan.empty()) return Report{};
+    observer.found(planned.diags);
+    if (planned.diags.has_errors()) return std::unexpected(Refusal{Ending::invalid});
+    observer.show(planned);
+    for (const Change& change : planned.plan.changes)
+      if (change.verb == Verb::defer)
+        return std::unexpected(Refusal{Ending::failed, change.id.text() + ": " + change.why});
+    if (auto refusal = admit(planned.plan, planned.desired, admission, policy, session, observer))
+      return std::unexpected(std::move(*refusal));
+    Report report = run_steps(planned.plan, planned.desired, policy.command, session, observer);
+    if (all_done(report.steps)) return report;
+    return std::unexpected(
+        Refusal{Ending::partly, "not all steps were done", "run the same command again to resume"});
+  }
+
+  /// The new databases have no listener, so no client sees them before they have the rows of the backup.
+  std::expected<Report, Refusal> restore_into_new(const Planned& creation) const {
+    const auto is_approved = [] { return std::optional<Refusal>(); };
+    const auto confirm = [&] {
+      const auto refusal = check_authority(creation.plan, session.authority());
+      return refusal ? refusal : check_loss_accepted(creation.plan, policy, observer);
+    };
+    KILN_TRY_ASSIGN(Report created, run_whole(creation, {confirm, is_approved}));
+    KILN_TRY_ASSIGN(Report rows, restore_rows());
+    rows = joined(std::move(created), std::move(rows));
+    if (!rows.succeeded()) return rows;
+    KILN_TRY_ASSIGN(const Planned opening,
+                    plan_kinds({resources::kContentsKind, resources::kClientResetKind}));
+    KILN_TRY_ASSIGN(Report opened, run_whole(opening, {is_approved, is_approved}));
+    return joined(std::move(rows), std::move(opened));
+  }
+
+  void warn_of_lost_ports(const RestorePlan& restore) const {
+    std::vector<std::string> lost;
+    for (const auto& [port, node] : bound_ports)
+      if (!restore.ports.contains(port)) lost.push_back(visible_text(port) + " on " + node);
+    if (!lost.empty())
+      observer.tell("warning: these bound ports are not in the backup, so their guests lose the network: " +
+                    names_in_short(lost) + "; `kiln apply` adds those of the configuration again");
+  }
+
+  std::expected<Report, Refusal> restore_rows() const {
+    const auto compare = [&] {
+      return plan_restore(desired, backup,
+                          one_or_both(desired.connects_directly() ? Database::northbound : only),
+                          session.files(), session.seams(), session.limits());
+    };
+    const Result<RestorePlan> shown = compare();
+    if (!shown) return std::unexpected(Refusal{Ending::failed, shown.error().text()});
+    if (shown->plan.steps.empty()) {
+      observer.tell("every row already matches the backup");
+      if (desired.connects_directly())
+        observer.tell("only rows with the ownership mark of " + desired.cluster.name +
+                      " were compared; the backup's other rows are never restored");
+      return Report{};
+    }
+    observer.show_restore(backup, *shown);
+    warn_of_lost_ports(*shown);
+    const auto confirm = [&] { return check_loss_accepted(shown->plan, policy, observer); };
+    const auto back_up = [&]() -> std::optional<Refusal> {
+      const Result<Backup> present =
+          take_backup(desired, session.seams(), session.limits(), session.files(), policy.backups);
+      if (!present) return Refusal{Ending::failed, present.error().text()};
+      observer.tell("backed up the current state to " + present->folder);
+      return std::nullopt;
+    };
+    if (auto refusal = admit(shown->plan, desired, {confirm, back_up}, policy, session, observer))
+      return std::unexpected(std::move(*refusal));
+    Result<Report> report = restore_until_equal(compare, desired, session, policy, observer);
+    if (report) return std::move(*report);
+    return std::unexpected(Refusal{Ending::partly, report.error().text(),
+                                   "some rows may have been restored; run the same command again to resume"});
+  }
+};
 
 }  // namespace
 
@@ -165,16 +191,7 @@ std::expected<Report, Refusal> restore_backup(const std::string& folder, const s
   const Tools tools(desired);
   const Result<Backup> backup = open_backup_of(desired, folder, identity, only, tools, session.files());
   if (!backup) return std::unexpected(Refusal{Ending::failed, backup.error().text()});
-  const bool may_create = desired.mode() == Mode::hosts && only != Database::southbound &&
-                          backup->find(Database::northbound) != nullptr;
-  const std::expected<bool, Refusal> is_new =
-      may_create ? create_lost_databases(desired, session, policy, observer) : false;
-  if (!is_new) return std::unexpected(is_new.error());
-  std::expected<Report, Refusal> report = restore_rows(*backup, only, desired, session, policy, observer);
-  if (*is_new && report && report->succeeded())
-    if (auto refusal = reset_clients(desired, session, policy, observer))
-      return std::unexpected(std::move(*refusal));
-  return report;
+  return Restoration{*backup, only, desired, session, policy, observer}.run();
 }
 
 }  // namespace kiln::engine

@@ -242,8 +242,7 @@ class RouterLosses {
     if (fault.empty() && is_sound && successor != active)
       fault = to_.usage.fault_on(gateway, successor, true);
     if (fault.empty() && is_sound && successor == active && to_.usage.interrupted.contains(active))
-      if (const std::string why = why_alone(gateway, next, active); !why.empty())
-        return hold({}, active, fmt::format("the plan may interrupt {}, and {}", active, why), name, active);
+      return check_interruption(gateway, next, active, name);
     if (fault.empty()) {
       if (successor != active) to_.found.moves.push_back({std::move(rows), successor, gateway.row().uuid});
       return;
@@ -254,11 +253,27 @@ class RouterLosses {
     if (is_stopped && is_last) fault = stop + " stops its last chassis";
     const bool is_held = is_last ? is_stopped && is_sound && next.candidates.size() > 1 : successor != active;
     const bool starts = !successor.empty() && !runs(to_.before, successor);
+    if (is_held && starts && !is_stopped) fault += "; its own guests have no network until it starts";
     if (is_held)
       hold(std::move(rows), is_stopped ? active : starts ? successor : "", fault, name, active);
     else
       to_.lose(subject_, "its last working gateway", fault);
     if (!is_planned_stop && is_seen) to_.found.all.back().paths = {{gateway.row().uuid}};
+  }
+
+  /// OVN does not move a gateway whose chassis only loses its physical network.
+  void check_interruption(const Gateway& gateway, const Gateway& next, const std::string& active,
+                          const std::string& name) {
+    const std::string replugging = to_.usage.replugging(gateway);
+    if (const std::string why = why_alone(gateway, next, active); !why.empty())
+      hold({}, active, fmt::format("the plan may interrupt {}, and {}", active, why), name, active);
+    else if (!replugging.empty() && next.candidates.size() > 1 &&
+             later_fault(gateway, next, active) == replugging)
+      hold({}, active, replugging, name, active);
+    else if (!replugging.empty())
+      to_.lose(subject_, "its link on " + active, replugging).fix =
+          next.candidates.size() > 1 ? "drain " + active + " first: kiln tests its new link before it returns"
+                                     : "";
   }
 
   void hold(std::vector<const Row*> rows, std::string node, const std::string& fault, const std::string& name,

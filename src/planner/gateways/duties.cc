@@ -1,11 +1,14 @@
 #include "planner/gateways/duties.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iterator>
 #include <tuple>
 #include <utility>
 #include <variant>
 
+#include "base/text.h"
 #include "catalog/catalog.h"
 #include "health/gateway_state.h"
 #include "health/live_network.h"
@@ -30,7 +33,8 @@ Effect effect_of(const Step& step) {
                                [](const Action& one) { return std::holds_alternative<Wanted>(one); });
   };
   if (has(StopChassis{})) return Effect::stops;
-  if (has(Reboot{}) || (step.host == kCluster && !bgp_node_of(step.resources.front().name).empty()))
+  if (has(Reboot{}) || step.id.ends_with(":forget") ||
+      (step.host == kCluster && !bgp_node_of(step.resources.front().name).empty()))
     return Effect::interrupts;
   if (step.risk != Risk::data_plane || step.resources.empty()) return Effect::sets_up;
   return step.resources.front().kind.starts_with(kChassisKind) ? Effect::changes : Effect::interrupts;
@@ -107,7 +111,17 @@ Duties::Duties(const Plan& plan, const resources::Context& context, const networ
     const bool is_only_mtu = change.attributes.size() == 1 && change.touches("mtu");
     if (!is_only_mtu) reconfigured_.insert(change.host);
     if (!is_only_mtu && change.id.kind != kChassisKind) rewired_.insert(change.host);
+    const auto takes_nic = [](const AttributeChange& one) {
+      return one.from && (one.path == "port" || one.path == "bond.interfaces");
+    };
+    if (change.id.kind == kBridgeKind &&
+        (change.verb == Verb::remove || std::ranges::any_of(change.attributes, takes_nic)))
+      unplugged_.insert(change.id.name);
   }
+  for (const HostName& node : reconfigured_)
+    for (const std::string& address :
+         resources::list_elements(resources::switch_external_id(context.facts, node, "ovn-encap-ip")))
+      changing_endpoints_.insert(address);
 }
 
 std::set<HostName> Duties::nodes_of(const Duty& duty) const {
@@ -122,9 +136,7 @@ std::vector<Probe> Duties::probes(const std::set<HostName>& nodes) const {
   std::set<Probe> probes;
   for (const auto& [uuid, duty] : duties_) {
     const std::set<HostName> own = nodes_of(duty);
-    if (own.size() < 2 ||
-        std::ranges::none_of(own, [&](const HostName& node) { return nodes.contains(node); }))
-      continue;
+    if (std::ranges::none_of(own, [&](const HostName& node) { return nodes.contains(node); })) continue;
     for (const Duty::Segment& segment : duty.segments)
       for (const Ip& hop : segment.next_hops) {
         if (sample.size() < kMostNextHops) sample.emplace(segment.physnet, segment.vlan, hop);
@@ -144,8 +156,30 @@ std::string Duties::bridge_of(const HostName& node, const std::string& physnet, 
   return resources::mapped_bridge(context_.facts, node, physnet);
 }
 
+std::string Duties::replugging(const Duty& duty, const HostName& node, bool is_final) const {
+  for (const Duty::Segment& segment :
+       context_.desired.nodes.contains(node) ? duty.segments : std::vector<Duty::Segment>()) {
+    const std::string bridge = bridge_of(node, segment.physnet, false);
+    const auto later = context_.node(node).bridges.find(bridge_of(node, segment.physnet, true));
+    if (!unplugged_.contains(node + '/' + bridge) || later == context_.node(node).bridges.end()) continue;
+    std::vector<std::string> now;
+    for (const auto& [nic, row] : health::nics_of_bridge(node, bridge, context_.facts)) now.push_back(nic);
+    std::vector<std::string> wanted = later->second.bond.interfaces;
+    if (!later->second.port.empty()) wanted.push_back(later->second.port);
+    if (now.empty() || std::ranges::find_first_of(now, wanted) != now.end()) continue;
+    if (wanted.empty())
+      return fmt::format("the plan takes {} out of {} on {}", join(now, ", "), bridge, node);
+    if (!is_final)
+      return fmt::format("the plan replaces {} with {}, which kiln can test only afterwards", join(now, ", "),
+                         join(wanted, ", "));
+  }
+  return "";
+}
+
 GatewayWorks Duties::needed(const Duty& duty, const HostName& node, bool is_later) const {
-  GatewayWorks works{.paths = {}, .lost_peers = health::lost_peers_of(duty.active, context_.facts)};
+  GatewayWorks works;
+  for (const auto& [peer, is_up] : health::bfd_peers_of(duty.active, context_.facts))
+    if (is_up && !changing_endpoints_.contains(peer)) works.peers.push_back(peer);
   if (const BgpSpec& bgp = context_.node(node).bgp; duty.uses_bgp && bgp.is_on() && bgp.daemon != "none")
     works.bgp_daemon = bgp.daemon;
   for (const Duty::Segment& segment : duty.segments) {
@@ -165,6 +199,7 @@ std::string Duties::fault(const Duty& duty, const HostName& node, bool is_later)
   if (!context_.desired.nodes.contains(node)) return "";
   if (is_later && (context_.node(node).drained() || !context_.placement.has(node, "chassis")))
     return "no chassis runs on " + node;
+  if (std::string why = is_later ? replugging(duty, node, true) : ""; !why.empty()) return why;
   GatewayWorks works = needed(duty, node, false);
   if (!is_later && node == duty.active) return health::why_cut_off(node, works, context_.facts);
   if (is_later && rewired_.contains(node)) works.paths.clear();

@@ -62,6 +62,9 @@ class Duties {
   /// Why the gateway cannot work on the node, or "". The active node works unless it is seen to fail. A fault
   /// that the plan may repair does not count later.
   std::string fault(const Duty& duty, const HostName& node, bool is_later) const;
+  /// How the plan takes all NICs of one of the gateway's physical networks from the node, or "". With
+  /// `is_final`, it does not count if other NICs replace them.
+  std::string replugging(const Duty& duty, const HostName& node, bool is_final) const;
   /// The bridge of the physical network on a node, or "".
   std::string bridge_of(const HostName& node, const std::string& physnet, bool is_later) const;
 
@@ -71,7 +74,11 @@ class Duties {
   const resources::Context& context_;
   std::map<Uuid, Duty> duties_;
   std::set<HostName> rewired_;       ///< the plan changes their way to the physical networks
+  std::set<std::string> unplugged_;  ///< "NODE/BRIDGE" of the bridges that it removes or takes a NIC from
   std::set<HostName> reconfigured_;  ///< the plan changes any part of their chassis
+  /// The tunnel endpoints of those nodes. No check needs them, because they may return only with the last
+  /// step.
+  std::set<std::string> changing_endpoints_;
 };
 
 }  // namespace kiln::planner

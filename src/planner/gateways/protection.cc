@@ -26,8 +26,8 @@ constexpr const char* kOneAtATime = "the gateways of a router change one at a ti
 void merge_needs(GatewayWorks& all, const GatewayWorks& more) {
   for (const GatewayPath& path : more.paths)
     if (std::ranges::count(all.paths, path) == 0) all.paths.push_back(path);
-  for (const std::string& peer : more.lost_peers)
-    if (std::ranges::count(all.lost_peers, peer) == 0) all.lost_peers.push_back(peer);
+  for (const std::string& peer : more.peers)
+    if (std::ranges::count(all.peers, peer) == 0) all.peers.push_back(peer);
   if (all.bgp_daemon.empty()) all.bgp_daemon = more.bgp_daemon;
 }
 
@@ -58,7 +58,7 @@ class GatewayProtection {
         if (!has_node(*duty, node)) continue;
         const HostName other = standby_for(*duty, node);
         if (is_interrupted && !other.empty())
-          check_before(steps_of(node, Effect::interrupts), other, *duty, true);
+          check_before(steps_of(node, Effect::changes), other, *duty, true);
         if (duty->active == node) hand_over(*duty, other);
         if (is_interrupted || turn + 1 < nodes.size()) check_after(node, *duty);
       }

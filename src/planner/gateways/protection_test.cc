@@ -152,15 +152,50 @@ TEST_F(GatewayProtectionTest, the_active_node_waits_for_each_fault_of_the_standb
   EXPECT_EQ(outcome(), "chassis/n2\n");
 }
 
-TEST_F(GatewayProtectionTest, a_tunnel_of_the_standby_that_is_down_is_a_fault) {
-  drain("n2");
-  for (const char* peer : {"192.0.2.12", "192.0.2.13"})
+TEST_F(GatewayProtectionTest, the_standby_needs_the_tunnels_that_the_active_node_has_and_that_stay) {
+  const auto add_tunnel = [&](const HostName& node, const char* peer, const char* state) {
     insert(Database::open_vswitch, "Interface",
            {{"name", peer},
             {"options", Value::string_map({{"remote_ip", peer}})},
-            {"bfd_status", Value::string_map({{"state", "down"}})}},
-           "n1");
-  EXPECT_TRUE(outcome().starts_with("chassis/n2 waits: BFD is ")) << outcome();
+            {"bfd_status", Value::string_map({{"state", state}})}},
+           node);
+  };
+  drain("n2");
+  add_tunnel("n2", "192.0.2.11", "up");
+  add_tunnel("n1", "192.0.2.13", "down");
+  EXPECT_TRUE(outcome().starts_with("chassis/n2-needs-n1\n")) << outcome();
+  add_tunnel("n2", "192.0.2.13", "up");
+  EXPECT_EQ(outcome(), "chassis/n2 waits: BFD is not up on the tunnel from n1 to 192.0.2.13");
+  desired.nodes["n3"].name = "n3";
+  insert(Database::open_vswitch, "Open_vSwitch",
+         {{"external_ids", Value::string_map({{"ovn-encap-ip", "192.0.2.13"}})}}, "n3");
+  add({kChassisKind, "n3"}, "n3", "external_ids:ovn-encap-ip");
+  EXPECT_TRUE(outcome().contains("chassis/n2-needs-n1\n")) << outcome();
+}
+
+TEST_F(GatewayProtectionTest, the_nic_of_the_active_node_is_replaced_with_a_loss_and_is_not_removed) {
+  BridgeSpec& bridge = desired.nodes.at("n2").bridges["br-ex"];
+  bridge.physnet = "public";
+  edit_bridge("n2", "port");
+  plan_.changes.front().attributes.front().from = std::string("eth2");
+  EXPECT_EQ(outcome(), "bridge/n2/br-ex waits: the plan takes eth2 out of br-ex on n2");
+  const auto losses = [&] {
+    const resources::Context live = context();
+    return losses_of(plan_, live, health::PlannedRows(live, plan_)).losses;
+  };
+  bridge.port = "eth3";
+  EXPECT_TRUE(outcome().starts_with("bridge/n2/br-ex-needs-n1\n"));
+  ASSERT_EQ(losses().size(), 1U);
+  EXPECT_EQ(losses().front().cause, "the plan replaces eth2 with eth3, which kiln can test only afterwards");
+  bridge.port.clear();
+  bridge.bond.interfaces = {"eth2", "eth3"};
+  EXPECT_TRUE(losses().empty());
+}
+
+TEST_F(GatewayProtectionTest, no_change_of_a_node_that_stops_comes_before_the_check) {
+  add({"chassis-options", "n2"}, "n2", "external_ids:ovn-monitor-all");
+  drain("n2");
+  EXPECT_TRUE(outcome().contains("\nchassis-options/n2 < chassis-options/n2-needs-n1\n")) << outcome();
 }
 
 TEST_F(GatewayProtectionTest, a_next_hop_that_ignores_all_probes_is_no_fault) {

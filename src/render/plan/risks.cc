@@ -92,9 +92,8 @@ Section losses_section(const std::vector<Loss>& losses, std::size_t most_names) 
     if (!loss->fix.empty()) item.below.push_back({.text = one_line(loss->fix), .indent = 6});
   }
   if (!refused.empty())
-    list.items.push_back(
-        {.text = one_line("`on-loss` refuses this plan. To accept the losses, apply it with" +
-                          options_to_accept(refused))});
+    list.items.push_back({.text = one_line("kiln refuses this plan. To accept the losses, apply it with" +
+                                           options_to_accept(refused))});
   return {.title = "Losses (in use now, and taken away)", .blocks = {std::move(list)}, .tone = Tone::bad};
 }
 

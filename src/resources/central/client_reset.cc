@@ -23,9 +23,6 @@ namespace {
 constexpr const char* kPauseStep = "pause";
 constexpr const char* kResumeStep = "resume";
 
-ResourceId client_reset_id(const HostName& node, const std::string& daemon) {
-  return {kClientResetKind, node + '/' + daemon};
-}
 /// A restart of the host ends the pause too.
 FileLook pause_mark(const std::string& daemon) {
   return {"/run/kiln-paused-" + daemon, false};
@@ -65,13 +62,8 @@ bool needs_reset(const Context& context, Database database) {
 }
 
 std::string chassis_with_guests(const Context& context) {
-  for (const auto& [name, node] : context.desired.nodes)
-    if (const auto* interfaces = context.facts.seen<RowsSeen>(name, interfaces_look());
-        interfaces != nullptr && !own_remote_of(context, name).empty())
-      for (const auto& [uuid, row] : interfaces->rows())
-        if (column(row, "external_ids").at("ovn-installed") == "true")
-          return "ovn-controller on " + name + " has bound ports";
-  return "";
+  const std::map<std::string, HostName> bound = bound_interfaces(context);
+  return bound.empty() ? "" : "ovn-controller on " + bound.begin()->second + " has bound ports";
 }
 
 /// Kind `contents/<nb|sb>`: stands between a database that replaces a lost one and the daemons that must not
@@ -199,6 +191,17 @@ bool has_northd_written(const Facts& facts, Database database) {
          });
 }
 
+std::map<std::string, HostName> bound_interfaces(const Context& context) {
+  std::map<std::string, HostName> bound;
+  for (const auto& [name, node] : context.desired.nodes)
+    if (const auto* interfaces = context.facts.seen<RowsSeen>(name, interfaces_look());
+        interfaces != nullptr && !own_remote_of(context, name).empty())
+      for (const auto& [uuid, row] : interfaces->rows())
+        if (const ovsdb::Value& ids = column(row, "external_ids"); ids.at("ovn-installed") == "true")
+          bound.emplace(ids.at("iface-id").value_or(""), name);
+  return bound;
+}
+
 std::string trace_of_use(const Context& context, Database database) {
   const auto find = [&]() -> std::string {
     if (context.placement.centrals.empty() || !is_new_database(context.facts, database)) return "";
@@ -230,8 +233,7 @@ std::vector<Need> needs_of_pauses(const Context& context, Database database, con
   if (trace_of_use(context, database).empty()) return needs;
   for (const NodeSpec* node : context.nodes_with(consumer_of(database).service))
     needs.push_back({.resource = client_reset_id(node->name, consumer_of(database).name),
-                     .reason = "no client may see the database while it is empty",
-                     .order_only = true,
+                     .reason = "all clients must change to the new database together",
                      .step = step,
                      .until = kPauseStep,
                      .mutual = true});

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,9 @@ inline constexpr const char* kClientResetKind = "client-reset";
 inline ResourceId contents_id(Database database) {
   return {kContentsKind, std::string(short_name(database))};
 }
+inline ResourceId client_reset_id(const HostName& node, const std::string& daemon) {
+  return {kClientResetKind, node + '/' + daemon};
+}
 
 /// The daemons that do not accept a new cluster by themselves.
 std::vector<const DaemonKind*> clients_to_reset(Database database);
@@ -35,6 +39,8 @@ Action reset_action(const DaemonKind& daemon, Database database);
 RowsLook northd_trace_look(Database database);
 bool has_northd_written(const Facts& facts, Database database);
 
+/// The node of each port whose flows are installed. This needs no OVN database.
+std::map<std::string, HostName> bound_interfaces(const Context& context);
 /// What shows that the deployment ran with a database that is now missing or new, or "".
 std::string trace_of_use(const Context& context, Database database);
 /// True if kiln has paused the daemon, and a plan resumes it.

@@ -301,7 +301,7 @@ class Chassis : public Resource {
     if (!foreign_centrals_.empty()) return;
     Step forget = forget_step(change, facts, host());
     forget.gates.push_back({kCluster, ChassisGone{host()}, kAgreement});
-    add_step(steps, std::move(forget));
+    add_after_stop(steps, std::move(forget), facts, host());
   }
 
   /// ovn-controller takes its rows with it when it exits, under the name that it still has; what is left of

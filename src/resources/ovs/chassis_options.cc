@@ -82,7 +82,10 @@ class ChassisOptions : public Resource {
       needs_.push_back(std::move(need));
     for (const BgpLink& link : bgp_links(context.desired.cluster.name, node))
       bgp_mappings_.insert(link.physnet + ':' + link.bridge);
-    if (!context.placement.has(host(), "chassis")) return;
+    if (!context.placement.has(host(), "chassis")) {
+      needs_.push_back({chassis_id(host()), "ovn-controller needs its bridge mappings until it stops"});
+      return;
+    }
     keys_ = node.controller_options;
     for (const auto& [key, value] : keys_)
       spans_[option_path(key)] = node.places.at("controller-options." + key);

@@ -1,8 +1,10 @@
 #include "resources/ovs/unwanted_chassis.h"
 
+#include "base/text.h"
 #include "resources/bgp/bgp.h"
 #include "resources/central/quorum_needed.h"
 #include "resources/daemon.h"
+#include "resources/daemon_status.h"
 #include "resources/kinds.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/cms_options.h"
@@ -82,7 +84,7 @@ class UnwantedChassis : public Resource {
     exit.actions.push_back(UnitAction{kHostUnit, UnitVerb::stop});
     exit.risk = Risk::data_plane;
     steps.push_back(std::move(exit));
-    if (has_rows_) add_step(steps, forget_step(change, facts, host()));
+    if (has_rows_) add_after_stop(steps, forget_step(change, facts, host()), facts, host());
     Step clean = make_step(change, "clean", "remove the settings of ovn-controller");
     if (ovsdb::Transaction keys = take_keys(facts); !keys.empty())
       clean.actions.push_back(Transact{Database::open_vswitch, std::move(keys)});
@@ -201,6 +203,14 @@ Step forget_step(const Change& change, const Facts& facts, const std::string& ch
     step.actions.push_back(Transact{Database::southbound, std::move(rows)});
   step.risk = Risk::data_plane;
   return step;
+}
+
+void add_after_stop(std::vector<Step>& steps, Step forget, const Facts& facts, const HostName& host) {
+  const auto* status = facts.seen<TextSeen>(host, connection_status_look());
+  const bool comes_first =
+      status != nullptr && trim(status->text) == "not connected" && !steps.empty() && !forget.actions.empty();
+  add_step(steps, std::move(forget));
+  if (comes_first) std::iter_swap(steps.end() - 1, steps.end() - 2);
 }
 
 std::vector<ResourceId> unwanted_workloads(const Context& context, const HostName& host) {

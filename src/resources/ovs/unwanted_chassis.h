@@ -19,6 +19,10 @@ inline bool only_deletes_leftover_flows(const Change& change) {
 /// The action for every stop of ovn-controller that is not a restart.
 StopChassis stop_chassis(const Facts& facts, const NodeSpec& node);
 
+/// Adds forget_step() after the last step, which stops ovn-controller. It goes before that step if the daemon
+/// is not connected: its exit then takes ten seconds, and its gateways must move without it.
+void add_after_stop(std::vector<Step>& steps, Step forget, const Facts& facts, const HostName& host);
+
 /// Chassis of nodes that the file no longer makes one, and of nodes that are dead.
 void make_unwanted_chassis(const Context& context, Resources& resources);
 
