@@ -4,6 +4,7 @@ from .faults import active_of, standby_of
 
 UNITS = {"nb": "ovn-ovsdb-server-nb", "sb": "ovn-ovsdb-server-sb"}
 REFUSED = 4
+CONNECTED = "ovn-appctl -t ovn-controller connection-status | grep -qx connected"
 
 
 def drained(deployment):
@@ -133,6 +134,18 @@ def swap_gateways(run):
     return f"nodes = {run.deployment.gateways}"
 
 
+def replace_gateway(run):
+    """The old node loses its bridge in the same edit."""
+    deployment = run.deployment
+    others = [name for name in deployment.names(chassis=True, state="present") if name not in deployment.gateways]
+    if not others or has_one_gateway(deployment):
+        return None
+    deployment.gateways = [standby_of(deployment), run.chance.choice(others)]
+    run.apply()
+    run.expect("router/edge" not in run.named, "the plan takes the last working gateway")
+    return f"nodes = {deployment.gateways}, without the old bridge"
+
+
 def edit_network(run):
     run.deployment.is_port_open = not run.deployment.is_port_open
     run.deployment.spare_switches = run.chance.randrange(3)
@@ -212,6 +225,9 @@ def lose_northbound(run):
     run.expect(code == REFUSED and "kiln restore" in output, f"apply exits with {code} without the northbound database")
     if restores:
         run.command("restore", "--name", "soak", backup)
+        for node in run.deployment.names(chassis=True, state="present"):
+            said = run.site.on(node, f"timeout 20 sh -c 'until {CONNECTED}; do sleep 0.2; done' && echo connected", check=False)
+            run.expect("connected" in said, f"ovn-controller on {node} is not connected after the restore")
         run.apply()
         run.expect("unmanaged" in run.site.on(central, "ovn-nbctl --timeout=60 ls-list", check=False), "a restored switch is missing")
     else:
@@ -225,4 +241,4 @@ OPERATIONS = {operation.__name__.replace("_", "-"): (operation, weight) for oper
     (add_or_remove_node, 1), (move_central, 2), (add_or_remove_chassis, 1), (edit_bridges, 3), (edit_chassis, 1),
     (swap_gateways, 2), (edit_network, 3), (renew, 1), (rotate_ca, 1), (upgrade, 1), (restore, 1), (lose_southbound, 2),
     (lose_northbound, 2), (lose_southbound_and_apply_part, 1), (renumber_underlay, 1),
-    (unplug_gateway, 1)]}
+    (unplug_gateway, 1), (replace_gateway, 1)]}

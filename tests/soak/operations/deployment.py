@@ -66,6 +66,7 @@ class Deployment:
     release: str = ""
     batch: int = 0
     refuses_losses: bool = False
+    relays: tuple = ()
     spare_switches: int = 0
     has_early_port: bool = False  # a port whose name sorts before those of the guests
     # The nodes whose guests open connections to the outside. The switch learns the router's MAC address from each packet, so
@@ -124,7 +125,8 @@ class Deployment:
         node = self.nodes[name]
         if node.state == "absent":
             return {"address": of_lab["address"], "state": "absent"}
-        table = of_lab | {"state": node.state, "services": ["central"] * node.central + ["chassis"] * node.chassis + ["switch"]}
+        services = ["central"] * node.central + ["chassis"] * node.chassis + ["relay"] * (name in self.relays) + ["switch"]
+        table = of_lab | {"state": node.state, "services": services}
         if self.is_renumbered:
             address = "198.18.0." + of_lab["encap"]["ip"].split(".")[-1]
             table |= {"encap": {"ip": address}, "bridges": {"br-phys": of_lab["bridges"]["br-phys"] | {"address": f"{address}/24"}}}

@@ -50,7 +50,12 @@ def active_disconnected(site, deployment, chance):
 
 
 def member_stopped(site, deployment, chance):
-    return stopped(site, chance.choice(deployment.names(central=True)), chance.choice(["ovn-ovsdb-server-nb", "ovn-ovsdb-server-sb"]))
+    """kiln starts the server again, unless its node is to leave the cluster. Then it tells the user to."""
+    node, name = chance.choice(deployment.names(central=True)), chance.choice(["nb", "sb"])
+    fault = stopped(site, node, f"ovn-ovsdb-server-{name}")
+    start = f"test ! -e /var/lib/ovn/ovn{name}_db.db || systemctl start ovn-ovsdb-server-{name}"
+    fault.heal = lambda: deployment.nodes[node].central or site.on(node, start)
+    return fault
 
 
 def host_cut_off(site, deployment, chance):

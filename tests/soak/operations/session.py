@@ -88,7 +88,8 @@ class Session:
         self.site, self.seed, self.tally, self.directory, self.verbose = site, seed, tally, directory, verbose
         chance = random.Random(f"deployment {seed}")
         self.deployment = Deployment(gateways=chance.choice([["n1", "n2"], ["n2", "n1"], ["n1", "n4"]]),
-                                     batch=chance.choice([0, 0, 2]), refuses_losses=chance.random() < 0.3)
+                                     batch=chance.choice([0, 0, 2]), refuses_losses=chance.random() < 0.3,
+                                     relays=("n2", "n3") if seed % 4 == 3 else ())
         self.traffic = Traffic(site.namespace_of)
 
     def close(self):
