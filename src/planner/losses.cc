@@ -79,12 +79,11 @@ class LiveGuests {
     const Interface* const interface = found == interfaces_.end() ? nullptr : &found->second;
     if (bindings_ && bindings_->contains(name)) {
       guest.chassis = bindings_->at(name);
-    } else if (interface != nullptr && interface->has_leftover_flows) {
+    } else if (interface != nullptr &&
+               (interface->has_leftover_flows || (!bindings_ && interface->is_bound))) {
       guest.chassis = interface->node;
     } else if (bindings_) {
       return std::nullopt;
-    } else if (interface != nullptr && interface->is_bound) {
-      guest.chassis = interface->node;
     } else {
       const std::optional<bool> is_up = port.column("up").as_bool();
       if (is_up == false) return std::nullopt;
@@ -327,10 +326,9 @@ PlanLosses losses_of(const Plan& plan, const resources::Context& context, const 
     const std::string advice =
         is_optional ? "; to do it anyway, add" + options_to_accept({harm.subject}) : "";
     std::vector<ResourceId> held = changes_of_rows(plan, harm.rows);
-    if (const ResourceId chassis = resources::chassis_id(harm.node);
-        !harm.rows.empty() && change_made_to(plan, chassis) != nullptr)
+    if (const ResourceId chassis = resources::chassis_id(harm.node); change_made_to(plan, chassis) != nullptr)
       held.push_back(chassis);
-    for (auto [one, end] = interrupting.equal_range(harm.node); one != end; ++one)
+    for (auto [one, end] = interrupting.equal_range(harm.carrier); one != end; ++one)
       held.push_back(one->second);
     for (const ResourceId& id : held)
       result.harmful.emplace(id, Hindrance(Reason::harmful, harm.why + advice));

@@ -53,9 +53,10 @@ struct Version {
 /// Changes that must not be made, or not yet.
 struct Harm {
   std::vector<const Row*> rows;  ///< of either version
-  std::string node;              ///< that must not be stopped, started or interrupted, or ""
+  std::string node;              ///< whose chassis must not be stopped or started, or ""
   std::string why;
   std::string subject = {};  ///< of a loss whose acceptance allows them, or ""
+  std::string carrier = {};  ///< the node that must not be interrupted, or ""
 };
 
 /// The rows that move an active gateway to another chassis, on which it will work.

@@ -256,24 +256,29 @@ class RouterLosses {
     if (is_held && starts && !is_stopped) fault += "; its own guests have no network until it starts";
     if (is_held)
       hold(std::move(rows), is_stopped ? active : starts ? successor : "", fault, name, active);
+    else if (is_sound && successor == active && next.candidates.size() > 1 &&
+             to_.usage.interrupted.contains(active))
+      hold({}, "", fault, name, active);
     else
       to_.lose(subject_, "its last working gateway", fault);
+    if (is_held && !is_sound) to_.found.harms.back().carrier.clear();
     if (!is_planned_stop && is_seen) to_.found.all.back().paths = {{gateway.row().uuid}};
   }
 
   /// OVN does not move a gateway whose chassis only loses its physical network.
   void check_interruption(const Gateway& gateway, const Gateway& next, const std::string& active,
                           const std::string& name) {
-    const std::string replugging = to_.usage.replugging(gateway);
     if (const std::string why = why_alone(gateway, next, active); !why.empty())
-      hold({}, active, fmt::format("the plan may interrupt {}, and {}", active, why), name, active);
-    else if (!replugging.empty() && next.candidates.size() > 1 &&
-             later_fault(gateway, next, active) == replugging)
-      hold({}, active, replugging, name, active);
-    else if (!replugging.empty())
-      to_.lose(subject_, "its link on " + active, replugging).fix =
-          next.candidates.size() > 1 ? "drain " + active + " first: kiln tests its new link before it returns"
-                                     : "";
+      return hold({}, "", fmt::format("the plan may interrupt {}, and {}", active, why), name, active);
+    const std::string replugging = to_.usage.replugging(gateway);
+    if (replugging.empty()) return;
+    const bool has_standby = next.candidates.size() > 1;
+    if (has_standby && later_fault(gateway, next, active) == replugging)
+      hold({}, "", replugging, name, active);
+    else
+      to_.lose(subject_, "its link on " + active, replugging);
+    if (has_standby)
+      to_.found.all.back().fix = "drain " + active + " first: kiln tests its link before it returns";
   }
 
   void hold(std::vector<const Row*> rows, std::string node, const std::string& fault, const std::string& name,
@@ -281,7 +286,7 @@ class RouterLosses {
     to_.lose(subject_, "its last working gateway", fault);
     to_.found.harms.push_back({std::move(rows), std::move(node),
                                fmt::format("{} works on {}, and would stop: {}", name, active, fault),
-                               subject_});
+                               subject_, active});
   }
 
   void check_link(const Link& link) {

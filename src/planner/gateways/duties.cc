@@ -27,7 +27,16 @@ namespace {
 /// A probe that gets no answer takes three seconds.
 constexpr std::size_t kMostNextHops = 6;
 
-Effect effect_of(const Step& step) {
+bool removes_mapping(const Change* change) {
+  return change != nullptr && std::ranges::any_of(change->attributes, [](const AttributeChange& one) {
+           const auto* from = one.from ? std::get_if<std::set<std::string>>(&*one.from) : nullptr;
+           const auto* to = one.to ? std::get_if<std::set<std::string>>(&*one.to) : nullptr;
+           return one.path.ends_with(resources::kBridgeMappings) && from != nullptr &&
+                  (to == nullptr || !std::ranges::includes(*to, *from));
+         });
+}
+
+Effect effect_of(const Step& step, const Plan& plan) {
   const auto has = [&]<typename Wanted>(Wanted /*type*/) {
     return std::ranges::any_of(step.actions,
                                [](const Action& one) { return std::holds_alternative<Wanted>(one); });
@@ -37,7 +46,9 @@ Effect effect_of(const Step& step) {
       (step.host == kCluster && !bgp_node_of(step.resources.front().name).empty()))
     return Effect::interrupts;
   if (step.risk != Risk::data_plane || step.resources.empty()) return Effect::sets_up;
-  return step.resources.front().kind.starts_with(kChassisKind) ? Effect::changes : Effect::interrupts;
+  const ResourceId& id = step.resources.front();
+  return id.kind.starts_with(kChassisKind) && !removes_mapping(plan.find_change(id)) ? Effect::changes
+                                                                                     : Effect::interrupts;
 }
 
 HostName node_of(const Step& step, const Plan& plan) {
@@ -78,7 +89,7 @@ std::map<HostName, std::vector<NodeStep>> steps_by_node(const Plan& plan) {
   std::map<HostName, std::vector<NodeStep>> steps;
   for (std::size_t at = 0; at < plan.steps.size(); ++at)
     if (const HostName node = node_of(plan.steps[at], plan); !node.empty() && node != kCluster)
-      steps[node].push_back({at, effect_of(plan.steps[at])});
+      steps[node].push_back({at, effect_of(plan.steps[at], plan)});
   return steps;
 }
 
@@ -107,6 +118,7 @@ Duties::Duties(const Plan& plan, const resources::Context& context, const networ
       }
   }
   for (const Change& change : plan.changes) {
+    if (change.verb == Verb::defer && change.id.kind == kChassisKind) unchanged_.insert(change.host);
     if (change.verb == Verb::defer || !is_chassis_part(change.id)) continue;
     const bool is_only_mtu = change.attributes.size() == 1 && change.touches("mtu");
     if (!is_only_mtu) reconfigured_.insert(change.host);
@@ -197,7 +209,8 @@ GatewayWorks Duties::needed(const Duty& duty, const HostName& node, bool is_late
 
 std::string Duties::fault(const Duty& duty, const HostName& node, bool is_later) const {
   if (!context_.desired.nodes.contains(node)) return "";
-  if (is_later && (context_.node(node).drained() || !context_.placement.has(node, "chassis")))
+  if (is_later && !unchanged_.contains(node) &&
+      (context_.node(node).drained() || !context_.placement.has(node, "chassis")))
     return "no chassis runs on " + node;
   if (std::string why = is_later ? replugging(duty, node, true) : ""; !why.empty()) return why;
   GatewayWorks works = needed(duty, node, false);

@@ -73,6 +73,7 @@ class Duties {
 
   const resources::Context& context_;
   std::map<Uuid, Duty> duties_;
+  std::set<HostName> unchanged_;     ///< the change of their chassis is deferred
   std::set<HostName> rewired_;       ///< the plan changes their way to the physical networks
   std::set<std::string> unplugged_;  ///< "NODE/BRIDGE" of the bridges that it removes or takes a NIC from
   std::set<HostName> reconfigured_;  ///< the plan changes any part of their chassis

@@ -78,8 +78,11 @@ class GatewayProtection {
         moving.push_back(at);
     if (!move.changes.empty())
       wait_for_node(moving, move.to, "the next chassis of a gateway must work first");
-    if (duty != duties_.all().end() && duties_.fault(duty->second, duty->second.active, false).empty())
-      check_before(moving, move.to, duty->second, !move.changes.empty());
+    if (duty == duties_.all().end() || !duties_.fault(duty->second, duty->second.active, false).empty())
+      return;
+    for (const std::size_t at : steps_of(duty->second.active, Effect::interrupts))
+      for (const std::size_t first : moving) add_edge(graph_, at, first, "its gateway moves away first");
+    check_before(moving, move.to, duty->second, !move.changes.empty());
   }
 
   std::vector<Step> steps() && {

@@ -192,6 +192,12 @@ TEST_F(GatewayProtectionTest, the_nic_of_the_active_node_is_replaced_with_a_loss
   EXPECT_TRUE(losses().empty());
 }
 
+TEST_F(GatewayProtectionTest, the_active_node_keeps_its_bridge_mapping) {
+  add({"chassis-options", "n2"}, "n2", "external_ids:ovn-bridge-mappings");
+  plan_.changes.front().attributes.front().from = std::set<std::string>{"public:br-ex"};
+  EXPECT_EQ(outcome(), "chassis-options/n2 waits: physnet public is not mapped to a bridge on n2");
+}
+
 TEST_F(GatewayProtectionTest, no_change_of_a_node_that_stops_comes_before_the_check) {
   add({"chassis-options", "n2"}, "n2", "external_ids:ovn-monitor-all");
   drain("n2");

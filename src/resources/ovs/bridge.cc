@@ -13,6 +13,7 @@
 #include "resources/ovs/rows.h"
 #include "resources/ovs/shared_list.h"
 #include "resources/ovs/unwanted_bridge.h"
+#include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
 #include "resources/steps.h"
 
@@ -37,6 +38,8 @@ class Bridge : public Resource {
         adopts_(context.desired.cluster.adopt),
         switch_stopped_(is_switch_stopped(context, node.name)) {
     needs_.push_back({openvswitch_id(host()), "Open vSwitch must be running to create the bridge"});
+    if (changes_after_drain(node, spec_))
+      needs_.push_back({chassis_id(host()), "the gateways move away first", true});
     if (context.facts.seen(host(), FileLook{kGuardPath}))
       needs_.push_back({guard_id(host()), "an earlier rollback timer would undo the change"});
     if (const std::string mapped = mapped_bridge(context.facts, host(), spec_.physnet);

@@ -96,7 +96,8 @@ class Chassis : public Resource {
         {certificate_id(node.name, kControllerName), "the certificate must exist before ovn-remote is set"});
     needs_.push_back({bridge_id(node.name, "br-int"), "ovn-controller needs the integration bridge"});
     for (const auto& [name, bridge] : node.bridges)
-      needs_.push_back({bridge_id(node.name, name), "the tunnel endpoint must exist first"});
+      if (!changes_after_drain(node, bridge))
+        needs_.push_back({bridge_id(node.name, name), "the tunnel endpoint must exist first"});
     for (Need& need : needs_of_client(node.name, kControllerName, "run")) needs_.push_back(std::move(need));
     const auto* flows = context.facts.seen<FlowsSeen>(host(), FlowsLook{kIntegrationBridge});
     has_leftover_flows_ = node.drained() && !context.options.keeps_leftover_flows && flows != nullptr &&

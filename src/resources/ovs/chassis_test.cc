@@ -303,6 +303,16 @@ TEST(Chassis, needs_databases_listener_certificate_and_bridges_first) {
             "bridge/n1/br-int\nbridge/n1/br-phys\ncontents/sb\nclient-reset/n1/ovn-controller\n");
 }
 
+TEST(Chassis, is_drained_before_its_bridge_to_a_physical_network_changes) {
+  Bench bench(2);
+  BridgeSpec& bridge = bench.desired.nodes["n1"].bridges["br-ex"];
+  bridge.name = "br-ex";
+  bridge.physnet = "public";
+  bench.desired.nodes["n1"].state = "maintenance";
+  EXPECT_FALSE(bench.needs(kId).contains("bridge/n1/br-ex"));
+  EXPECT_TRUE(bench.needs({"bridge", "n1/br-ex"}).contains("chassis/n1"));
+}
+
 TEST(Chassis, there_is_none_without_a_central) {
   Bench bench(2);
   bench.placement.services["n1"] = {"central"};

@@ -16,6 +16,11 @@ inline bool only_deletes_leftover_flows(const Change& change) {
   return change.attributes.size() == 1 && change.touches(kLeftoverFlows);
 }
 
+/// True for a bridge that only serves the gateways and guests of a node in maintenance.
+inline bool changes_after_drain(const NodeSpec& node, const BridgeSpec& bridge) {
+  return node.drained() && !bridge.physnet.empty() && bridge.address.empty();
+}
+
 /// The action for every stop of ovn-controller that is not a restart.
 StopChassis stop_chassis(const Facts& facts, const NodeSpec& node);
 
