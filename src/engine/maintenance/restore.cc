@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "base/visible_text.h"
 #include "engine/carry_out.h"
 #include "engine/maintenance/maintenance.h"
 #include "engine/safety/safeguards.h"
@@ -137,6 +138,7 @@ struct Restoration {
     KILN_TRY_ASSIGN(const Planned opening,
                     plan_kinds({resources::kContentsKind, resources::kClientResetKind}));
     KILN_TRY_ASSIGN(Report opened, run_whole(opening, {is_approved, is_approved}));
+    observer.tell("the databases are new: run `kiln apply` to finish their setup");
     return joined(std::move(rows), std::move(opened));
   }
 

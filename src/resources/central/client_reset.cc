@@ -54,13 +54,6 @@ bool is_closed_to_northd(const Context& context) {
          });
 }
 
-/// True if a running client may remember an earlier cluster. A restore, which selects this kind, fills a new
-/// database with old rows.
-bool needs_reset(const Context& context, Database database) {
-  return context.options.scope.kinds.contains(kClientResetKind) || !trace_of_use(context, database).empty() ||
-         (is_new_database(context.facts, database) && has_no_listener(context.facts, database));
-}
-
 std::string chassis_with_guests(const Context& context) {
   const std::map<std::string, HostName> bound = bound_interfaces(context);
   return bound.empty() ? "" : "ovn-controller on " + bound.begin()->second + " has bound ports";
@@ -85,8 +78,6 @@ class DatabaseContents : public Resource {
     for (const HostName& node : context.placement.centrals)
       for (ResourceId id : {northd_id(node), client_reset_id(node, kNorthdName)})
         needs_.push_back({std::move(id), "ovn-northd fills the southbound database"});
-    for (const NodeSpec* node : relay_nodes(context))
-      needs_.push_back({relay_id(node->name), "a relay must serve the new database first"});
   }
 
   std::vector<Probe> probes() const override { return {{kCluster, northd_trace_look(database_)}}; }
@@ -124,6 +115,12 @@ class ClientReset : public Resource {
                         .reason = "the database must exist first",
                         .step = kResumeStep});
     }
+    for (const NodeSpec* relay :
+         daemon.name == kControllerName ? relay_nodes(context) : std::vector<const NodeSpec*>())
+      needs_.push_back({.resource = relay_id(relay->name),
+                        .reason = "a relay must serve the new database first",
+                        .order_only = !is_active(context.facts, relay->name, kRelayUnit),
+                        .step = kResumeStep});
     needs_.push_back({.resource = contents_id(source_of(daemon.name)),
                       .reason = daemon.name + " must not see an empty database",
                       .step = kResumeStep});
@@ -212,6 +209,20 @@ std::string trace_of_use(const Context& context, Database database) {
                : chassis_with_guests(context);
   };
   return *context.cached<std::string>(find, database == Database::northbound ? "nb in use" : "sb in use");
+}
+
+bool needs_reset(const Context& context, Database database) {
+  const auto find = [&] {
+    return context.options.scope.kinds.contains(kClientResetKind) ||
+           !trace_of_use(context, database).empty() ||
+           (is_new_database(context.facts, database) && has_no_listener(context.facts, database)) ||
+           std::ranges::any_of(context.desired.nodes, [&](const auto& node) {
+             const DaemonKind& daemon = consumer_of(database);
+             return is_paused_by_kiln(context.facts, node.first, daemon.name) &&
+                    is_active(context.facts, node.first, daemon.unit);
+           });
+  };
+  return *context.cached<bool>(find, database == Database::northbound ? "nb reset" : "sb reset");
 }
 
 bool is_paused_by_kiln(const Facts& facts, const HostName& node, const std::string& daemon) {

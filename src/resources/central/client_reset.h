@@ -43,6 +43,9 @@ bool has_northd_written(const Facts& facts, Database database);
 std::map<std::string, HostName> bound_interfaces(const Context& context);
 /// What shows that the deployment ran with a database that is now missing or new, or "".
 std::string trace_of_use(const Context& context, Database database);
+/// True if a running client may remember an earlier cluster. That includes a restore, which selects this kind
+/// and fills a new database with old rows. The resource of a relay then restarts it.
+bool needs_reset(const Context& context, Database database);
 /// True if kiln has paused the daemon, and a plan resumes it.
 bool is_paused_by_kiln(const Facts& facts, const HostName& node, const std::string& daemon);
 

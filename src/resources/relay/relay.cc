@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "resources/bgp/bgp.h"
+#include "resources/central/client_reset.h"
 #include "resources/central/firewall.h"
 #include "resources/central/rbac.h"
 #include "resources/context.h"
@@ -40,6 +41,7 @@ class RelayResource : public Resource {
         unit_(relay_unit(context, node)),
         source_(elements_of(unrestricted_endpoints(context))),
         rbac_(uses_rbac(context)),
+        is_stale_(needs_reset(context, Database::southbound)),
         gate_(relay_gate(context, node)) {
     needs_ = context.needs_of_members(Database::southbound, "a relay lists every southbound member");
     for (Need& need : needs_of_firewalls(context)) needs_.push_back(std::move(need));
@@ -79,7 +81,8 @@ class RelayResource : public Resource {
         state[kRelaySource] = elements_of(argument.substr(std::string_view(kRelaySourcePrefix).size()));
     const std::string problem = std::ranges::count(unit->command_line, unit_.settings_argument) == 0
                                     ? "runs with older settings"
-                                    : relay_problem(relay_state(facts, host(), address_), rbac_);
+                                : is_stale_ ? "has the rows of an earlier cluster"
+                                            : relay_problem(relay_state(facts, host(), address_), rbac_);
     state[kRelayProcess] = problem.empty() ? kRelayServes : problem;
     return state;
   }
@@ -114,6 +117,7 @@ class RelayResource : public Resource {
   RelayUnit unit_;
   std::set<std::string> source_;
   bool rbac_;
+  bool is_stale_;
   Gate gate_;
 };
 
