@@ -1,10 +1,9 @@
 """The operations. Each edits `run.deployment` or the hosts, runs kiln through `run`, and returns what it did.
 It returns None, without doing anything, if it does not fit the deployment."""
-from .faults import active_of, standby_of
+from .faults import active_of, reconnects, standby_of
 
 UNITS = {"nb": "ovn-ovsdb-server-nb", "sb": "ovn-ovsdb-server-sb"}
 REFUSED = 4
-CONNECTED = "ovn-appctl -t ovn-controller connection-status | grep -qx connected"
 
 
 def drained(deployment):
@@ -226,8 +225,7 @@ def lose_northbound(run):
     if restores:
         run.command("restore", "--name", "soak", backup)
         for node in run.deployment.names(chassis=True, state="present"):
-            said = run.site.on(node, f"timeout 20 sh -c 'until {CONNECTED}; do sleep 0.2; done' && echo connected", check=False)
-            run.expect("connected" in said, f"ovn-controller on {node} is not connected after the restore")
+            run.expect(reconnects(run.site, node), f"ovn-controller on {node} is not connected after the restore")
         run.apply()
         run.expect("unmanaged" in run.site.on(central, "ovn-nbctl --timeout=60 ls-list", check=False), "a restored switch is missing")
     else:

@@ -42,11 +42,31 @@ def standby_without_controller(site, deployment, chance):
     return stopped(site, node, "ovn-controller") if deployment.nodes[node].state == "present" else None
 
 
-def active_disconnected(site, deployment, chance):
-    node = active_of(deployment)
+def reconnects(site, node):
+    """Waits for ovn-controller, if it runs. It tries to connect every eight seconds."""
+    wait = "until ovn-appctl -t ovn-controller connection-status | grep -qx connected; do sleep 0.2; done"
+    return "yes" in site.on(node, f"systemctl -q is-active ovn-controller && timeout 20 sh -c '{wait}' && echo yes", check=False)
+
+
+def disconnected(site, node, ports):
     site.on(node, "nft 'add table inet soak; add chain inet soak out { type filter hook output priority 0; }; "
-                  "add rule inet soak out tcp dport 6642 reject with tcp reset'")
-    return Fault(f"ovn-controller on {node} is disconnected", lambda: site.on(node, "nft destroy table inet soak"), frozenset({node}))
+                  f"add rule inet soak out tcp dport {{ {ports} }} reject with tcp reset'")
+
+    def heal():
+        site.on(node, "nft destroy table inet soak")
+        reconnects(site, node)
+
+    return Fault(f"ovn-controller on {node} is disconnected", heal, frozenset({node}))
+
+
+def active_disconnected(site, deployment, chance):
+    """If the node has a relay, the chassis that use it get no changes either."""
+    return disconnected(site, active_of(deployment), "6642")
+
+
+def other_chassis_disconnected(site, deployment, chance):
+    nodes = [name for name in deployment.names(chassis=True, state="present") if name not in deployment.gateways]
+    return disconnected(site, chance.choice(nodes), "6642, 16643") if nodes else None
 
 
 def member_stopped(site, deployment, chance):
@@ -62,7 +82,12 @@ def host_cut_off(site, deployment, chance):
     """The switch to the outside stays connected, so this is never a gateway."""
     node = chance.choice([name for name in deployment.names() if name not in deployment.gateways])
     site.lab("cut", node)
-    return Fault(f"{node} is cut off", lambda: site.lab("heal", node), frozenset({node}))
+
+    def heal():
+        site.lab("heal", node)
+        reconnects(site, node)
+
+    return Fault(f"{node} is cut off", heal, frozenset({node}))
 
 
 def active_of(deployment):
@@ -75,4 +100,4 @@ def standby_of(deployment):
 
 FAULTS = {fault.__name__.replace("_", "-"): fault for fault in (
     standby_without_carrier, standby_behind_dead_port, standby_without_controller, active_without_carrier, active_disconnected,
-    member_stopped, host_cut_off)}
+    other_chassis_disconnected, member_stopped, host_cut_off)}

@@ -40,6 +40,7 @@ class Site:
         self.switch_namespace = self.lab("wire", SWITCH, *HOSTS).stdout.strip()
         self.outside = f"{self.switch_namespace}-{OUTSIDE}"
         self.tables = tomllib.loads(self.lab("toml").stdout)
+        run("ip", "netns", "delete", self.outside, check=False)  # a killed run leaves it behind
         run("ip", "netns", "add", self.outside)
         self.switch("add", OUTSIDE, "up", "master", SWITCH, "type", "veth", "peer", "name", "eth0", "netns", self.outside)
         run("ip", "netns", "exec", self.outside, "sh", "-ec",
