@@ -72,6 +72,7 @@ std::string describe(const Condition& condition) {
     std::string operator()(const BfdDown& wait) const {
       return "the BFD sessions of " + join(wait.ports, ", ") + " are down";
     }
+    std::string operator()(const ChassisFollow&) const { return "the chassis follow the database"; }
     std::string operator()(const NorthdWrote& wait) const {
       return "ovn-northd has written to " + std::string(schema_name(wait.database));
     }

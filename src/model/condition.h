@@ -375,6 +375,14 @@ struct BfdDown {
   bool operator==(const BfdDown&) const = default;
 };
 
+/// These chassis have processed the latest nb_cfg. The wait raises that number first.
+struct ChassisFollow {
+  static constexpr const char* kType = "chassis-follow";
+  std::vector<HostName> chassis;
+  static void fields(auto& visit, auto& it) { visit({"chassis"}, it.chassis); }
+  bool operator==(const ChassisFollow&) const = default;
+};
+
 /// ovn-northd has written to the database.
 struct NorthdWrote {
   static constexpr const char* kType = "northd-wrote";
@@ -400,7 +408,7 @@ using Condition = LargeVariant<std::variant<
     PingAnswered, ControllerConnected, MemberGone, ElectionTimer, LinkGone, MemberFollows, NorthdActive,
     ChassisGone, Rebooted, QuorumKept, NoDatabase, PackagesFree, PortsReached, MayUpgrade, MembersUnderstand,
     SchemaServed, BgpEstablished, HandshakeSucceeds, PortRequested, PortBound, AddressLeased, ProviderAnswers,
-    RelayConnected, LinkOpened, GatewayWorks, BfdDown, NorthdWrote, ClientAccepts>>;
+    RelayConnected, LinkOpened, GatewayWorks, BfdDown, NorthdWrote, ClientAccepts, ChassisFollow>>;
 
 /// "OVN_Northbound on n1 connected"
 std::string describe(const Condition& condition);

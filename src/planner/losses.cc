@@ -227,6 +227,10 @@ network::Losses compare_with_live(const Plan& plan, const resources::Context& co
     const Duty* duty = duty_of(gateway);
     return duty == nullptr ? "" : duties->fault(*duty, chassis, is_later);
   };
+  usage.missed_move = [&](const network::Gateway& gateway) {
+    const Duty* duty = duty_of(gateway);
+    return duty == nullptr ? "" : duties->why_move_is_missed(*duty);
+  };
   usage.replugging = [&](const network::Gateway& gateway) {
     const Duty* duty = duty_of(gateway);
     return duty == nullptr ? "" : duties->replugging(*duty, duty->active, false);

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "model/sequence.h"
+
 namespace kiln::transport {
 namespace {
 
@@ -48,6 +50,16 @@ TEST(Guard, lets_through_what_the_plan_has_however_often) {
   EXPECT_TRUE(guard.act("n3", kOfCluster, Duration{1}));
   EXPECT_EQ(inner.acts, 3U);
   EXPECT_EQ(guard.counters(), inner.counters());
+}
+
+TEST(Guard, lets_only_a_wait_for_the_chassis_raise_the_sequence_number) {
+  Plan allowed = plan();
+  Recording inner;
+  Guard guard(inner, allowed);
+  EXPECT_FALSE(guard.act("n1", next_sequence(), Duration{1}));
+  allowed.steps.emplace_back().gates = {{kCluster, ChassisFollow{{"n2"}}, Duration{1}}};
+  EXPECT_TRUE(guard.act("n1", next_sequence(), Duration{1}));
+  EXPECT_FALSE(guard.act("n1", DaemonReload{}, Duration{1}));
 }
 
 TEST(Guard, refuses_everything_else_and_sends_nothing) {

@@ -133,6 +133,9 @@ struct ProbesOf {
   std::vector<Probe> operator()(const BfdDown&) const {
     return {{kCluster, health::bfd_status_look(Database::northbound)}};
   }
+  std::vector<Probe> operator()(const ChassisFollow&) const {
+    return {{kCluster, health::northbound_sequence_look()}, {kCluster, health::chassis_sequence_look()}};
+  }
   std::vector<Probe> operator()(const NorthdWrote& wait) const {
     return {{kCluster, resources::northd_trace_look(wait.database)}};
   }
@@ -449,6 +452,18 @@ struct GateJudge {
       if (text_in(row, "status") == "up" && std::ranges::count(wait.ports, text_in(row, "logical_port")) > 0)
         return not_yet("the session with " + text_in(row, "dst_ip") + " is up");
     return holds("down");
+  }
+
+  Verdict operator()(const ChassisFollow& wait) const {
+    const auto* global = facts.seen<RowsSeen>(kCluster, health::northbound_sequence_look());
+    const auto* rows = facts.seen<RowsSeen>(kCluster, health::chassis_sequence_look());
+    if (!global || !rows) return not_yet("the databases do not answer");
+    std::vector<std::string> behind = wait.chassis;
+    std::erase_if(behind, [&](const HostName& name) {
+      return health::reached_by(*rows, name) >= health::sequence_of(global, "nb_cfg");
+    });
+    return behind.empty() ? holds("all follow")
+                          : not_yet("no change reaches ovn-controller on " + join(behind, ", "));
   }
 
   Verdict operator()(const NorthdWrote& wait) const {

@@ -6,6 +6,7 @@
 
 #include "engine/execution/gate.h"
 #include "engine/observation/look.h"
+#include "engine/proof/propagate.h"
 #include "resources/resources.h"
 
 namespace kiln::engine {
@@ -35,10 +36,13 @@ Result<std::string> wait_for(const Gate& gate, const std::string& id, const Mean
   const Duration start = means.clock.monotonic();
   std::string last_seen;
   Duration last_said{};
+  bool must_raise = std::holds_alternative<ChassisFollow>(gate.condition);
   while (true) {
+    const std::string unraised = must_raise ? raise_sequence(means) : "";
+    must_raise = !unraised.empty();
     const Duration looked_at = means.clock.monotonic();
     const Facts facts = look_at(probes, means.transport, means.cluster, means.limits.look_timeout);
-    const Verdict verdict = judge(gate, facts);
+    const Verdict verdict = must_raise ? not_yet(unraised) : judge(gate, facts);
     const Duration now = means.clock.monotonic();
     const Duration waited = now - start;
     switch (verdict.kind) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "health/works.h"
+#include "model/sequence.h"
 #include "resources/context.h"
 #include "resources/resources.h"
 
@@ -12,22 +13,6 @@ namespace kiln::engine {
 namespace {
 
 constexpr Duration kAskAgainAfter{1000};
-
-Transact raise_sequence() {
-  // NB_Global is one row (ovn-nb(5)).
-  return {Database::northbound,
-          {ovsdb::Mutate{"NB_Global", {}, {{"nb_cfg", "+=", ovsdb::Value(std::int64_t{1})}}}}};
-}
-
-/// Why nobody took it, or "".
-std::string raise(const Means& means) {
-  const auto done = on_leader(means.cluster.find(Database::northbound), [&](const HostName& host) {
-    auto outcome = means.transport.act(host, raise_sequence(), means.limits.look_timeout);
-    return outcome || host == kCluster ? outcome : fail(outcome.error(), host);
-  });
-  if (done) return {};
-  return done.error().text().empty() ? "no member is responding" : done.error().text();
-}
 
 /// How far northd is, or else the chassis; what is not known has not followed.
 class Followers {
@@ -73,6 +58,16 @@ class Followers {
 
 }  // namespace
 
+std::string raise_sequence(const Means& means) {
+  const auto done = on_leader(means.cluster.find(Database::northbound), [&](const HostName& host) {
+    auto outcome = means.transport.act(host, next_sequence(), means.limits.look_timeout);
+    return outcome || host == kCluster ? outcome : fail(outcome.error(), host);
+  });
+  if (done) return {};
+  return "cannot increment nb_cfg in OVN_Northbound: " +
+         (done.error().text().empty() ? "no member is responding" : done.error().text());
+}
+
 bool has_northbound_transaction(const Step& step) {
   return std::ranges::any_of(step.actions, [](const Action& action) {
     const auto* transact = std::get_if<Transact>(&action);
@@ -91,8 +86,8 @@ std::vector<std::string> propagate(const std::vector<HostName>& chassis, const M
                                    Duration deadline) {
   const Duration start = means.clock.monotonic();
   const auto over = [&] { return means.clock.monotonic() - start >= deadline; };
-  for (std::string why; !(why = raise(means)).empty();) {
-    if (over()) return {"cannot increment nb_cfg in OVN_Northbound: " + why};
+  for (std::string why; !(why = raise_sequence(means)).empty();) {
+    if (over()) return {why};
     means.waiter.sleep(kAskAgainAfter);
   }
   Followers followers(chassis, means);

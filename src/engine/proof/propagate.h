@@ -19,6 +19,9 @@ inline constexpr Duration kPropagateDeadline{30000};
 bool wrote_northbound(const Plan& plan, const Report& report);
 bool has_northbound_transaction(const Step& step);
 
+/// Raises nb_cfg. Returns why that failed, or "".
+std::string raise_sequence(const Means& means);
+
 /// Raises nb_cfg, and waits for ovn-northd and these chassis. A line for each that has not followed in the
 /// end; none: everybody has. A request without an answer is sent again: a number more costs nothing.
 std::vector<std::string> propagate(const std::vector<HostName>& chassis, const Means& means,

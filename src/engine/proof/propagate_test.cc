@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "engine/execution/gate_wait.h"
 #include "engine/fakes_for_test.h"
 #include "engine/observation/settle.h"
 #include "health/works.h"
@@ -36,12 +37,15 @@ class Propagate : public testing::Test {
   }
 
   Lines run() {
+    return with_means([](const Means& means) { return propagate({"n1", "n2"}, means); });
+  }
+  Lines with_means(const std::function<Lines(const Means&)>& wait) {
     Announcer announcer(bench_.seams.events, bench_.seams.clock);
     Cluster cluster(desired_, bench_.transport, bench_.limits.look_timeout);
     const std::atomic<bool> interrupted{false};
     const Means means{bench_.transport, bench_.time, bench_.limits, nullptr,
                       announcer,        cluster,     bench_.time,   interrupted};
-    return propagate({"n1", "n2"}, means);
+    return wait(means);
   }
 
   std::int64_t asked_ = 4;
@@ -87,6 +91,19 @@ TEST_F(Propagate, asks_again_where_nobody_answers) {
   EXPECT_EQ(run(), Lines{});
   refused_ = 1000;
   EXPECT_EQ(run(), Lines{"cannot increment nb_cfg in OVN_Northbound: n1: no answer"});
+}
+
+TEST_F(Propagate, a_gate_on_the_chassis_holds_only_for_a_number_that_it_has_raised) {
+  const auto wait = [](const Means& means) {
+    const auto seen = wait_for({kCluster, ChassisFollow{{"n1", "n2"}}, Duration{5000}}, "step", means);
+    return Lines{seen ? *seen : seen.error().text()};
+  };
+  refused_ = 2;
+  chassis_ = 4;
+  EXPECT_TRUE(with_means(wait).front().ends_with("no change reaches ovn-controller on n2"));
+  chassis_ = 100;
+  EXPECT_EQ(with_means(wait), Lines{"all follow"});
+  EXPECT_EQ(asked_, 6);
 }
 
 TEST_F(Propagate, is_for_a_run_that_has_written_rows_of_the_northbound) {

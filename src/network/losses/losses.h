@@ -39,6 +39,8 @@ struct Usage {
   std::set<std::string> interrupted = {};  ///< the nodes that may forward nothing for a moment
   /// Why a gateway of the earlier version cannot work on a chassis, now or after the changes there; or "".
   std::function<std::string(const Gateway& gateway, const std::string& chassis, bool is_later)> fault_on = {};
+  /// Why a chassis would not learn that such a gateway moves, or "".
+  std::function<std::string(const Gateway& gateway)> missed_move = {};
   /// How the plan takes the NIC of such a gateway from its active chassis, or "".
   std::function<std::string(const Gateway& gateway)> replugging = {};
 };

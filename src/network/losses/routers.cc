@@ -241,6 +241,9 @@ class RouterLosses {
     const bool is_sound = to_.usage.fault_on(gateway, active, false).empty();
     if (fault.empty() && is_sound && successor != active)
       fault = to_.usage.fault_on(gateway, successor, true);
+    // BFD tells every chassis of a stop, but only the database tells them of another move.
+    if (fault.empty() && is_sound && successor != active && !is_stopped)
+      fault = to_.usage.missed_move(gateway);
     if (fault.empty() && is_sound && successor == active && to_.usage.interrupted.contains(active))
       return check_interruption(gateway, next, active, name);
     if (fault.empty()) {

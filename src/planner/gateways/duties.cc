@@ -16,6 +16,7 @@
 #include "network/ports.h"
 #include "network/routing_table.h"
 #include "planner/chassis_rollout.h"
+#include "resources/daemon_status.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/shared_list.h"
@@ -205,6 +206,34 @@ GatewayWorks Duties::needed(const Duty& duty, const HostName& node, bool is_late
     if (!path.bridge.empty()) works.paths.push_back(std::move(path));
   }
   return works;
+}
+
+bool Duties::is_connected(const HostName& node) const {
+  const auto* status = context_.facts.seen<TextSeen>(node, resources::connection_status_look());
+  return status != nullptr && trim(status->text) == "connected";
+}
+
+std::vector<HostName> Duties::followers(const Duty& duty) const {
+  std::set<HostName> bound{duty.active};
+  if (const health::Bindings& bindings = health::live_bindings(context_))
+    for (const auto& [port, chassis] : *bindings) bound.insert(chassis);
+  const std::map<std::string, bool> peers = health::bfd_peers_of(duty.active, context_.facts);
+  std::vector<HostName> nodes;
+  for (const NodeSpec* node : context_.nodes_with("chassis")) {
+    bool is_alive = !context_.facts.unknown(node->name, HostLook{});
+    for (const std::string& address : node->encap_ips())
+      if (const auto peer = peers.find(address); peer != peers.end()) is_alive = peer->second;
+    if (is_alive && bound.contains(node->name) && node->stays() && !node->drained())
+      nodes.push_back(node->name);
+  }
+  return nodes;
+}
+
+std::string Duties::why_move_is_missed(const Duty& duty) const {
+  for (const HostName& node : followers(duty))
+    if (!context_.facts.unknown(node, HostLook{}) && !is_connected(node) && !reconfigured_.contains(node))
+      return "ovn-controller on " + node + " is not connected, and would miss the move";
+  return "";
 }
 
 std::string Duties::fault(const Duty& duty, const HostName& node, bool is_later) const {

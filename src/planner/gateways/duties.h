@@ -62,6 +62,12 @@ class Duties {
   /// Why the gateway cannot work on the node, or "". The active node works unless it is seen to fail. A fault
   /// that the plan may repair does not count later.
   std::string fault(const Duty& duty, const HostName& node, bool is_later) const;
+  /// True if ovn-controller on the node says so.
+  bool is_connected(const HostName& node) const;
+  /// The nodes that must learn of a move of the gateway: those with a bound port that reach it now.
+  std::vector<HostName> followers(const Duty& duty) const;
+  /// Why one of them is known to miss a move, or "".
+  std::string why_move_is_missed(const Duty& duty) const;
   /// How the plan takes all NICs of one of the gateway's physical networks from the node, or "". With
   /// `is_final`, it does not count if other NICs replace them.
   std::string replugging(const Duty& duty, const HostName& node, bool is_final) const;

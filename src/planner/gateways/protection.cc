@@ -68,13 +68,11 @@ class GatewayProtection {
   void protect(const PlannedMove& move) {
     const auto duty = duties_.all().find(move.gateway);
     if (!context_.desired.nodes.contains(move.to)) return;
-    Positions moving;
+    Positions moving = move.changes.empty() ? starts_of(move.to) : Positions();
     for (std::size_t at = 0; at < graph_.steps.size(); ++at)
       if (const Step& step = graph_.steps[at];
-          move.changes.empty()
-              ? step.id == resources::chassis_id(move.to).text() + ":run"
-              : !step.actions.empty() &&
-                    std::ranges::find_first_of(step.resources, move.changes) != step.resources.end())
+          !step.actions.empty() &&
+          std::ranges::find_first_of(step.resources, move.changes) != step.resources.end())
         moving.push_back(at);
     if (!move.changes.empty())
       wait_for_node(moving, move.to, "the next chassis of a gateway must work first");
@@ -82,6 +80,7 @@ class GatewayProtection {
       return;
     for (const std::size_t at : steps_of(duty->second.active, Effect::interrupts))
       for (const std::size_t first : moving) add_edge(graph_, at, first, "its gateway moves away first");
+    check_followers(moving, move, duty->second);
     check_before(moving, move.to, duty->second, !move.changes.empty());
   }
 
@@ -103,6 +102,14 @@ class GatewayProtection {
     if (const auto own = steps_.find(node); own != steps_.end())
       for (const NodeStep& step : own->second)
         if (step.effect >= at_least) found.push_back(step.at);
+    return found;
+  }
+
+  /// The step that starts or reconfigures the node's ovn-controller, if there is one.
+  Positions starts_of(const HostName& node) const {
+    Positions found = steps_of(node, Effect::sets_up);
+    const std::string id = resources::chassis_id(node).text() + ":run";
+    std::erase_if(found, [&](std::size_t at) { return graph_.steps[at].id != id; });
     return found;
   }
 
@@ -205,6 +212,31 @@ class GatewayProtection {
     for (const std::size_t at : steps) add_edge(graph_, at, check, "another gateway must work first");
     for (const std::size_t at : is_later ? own : Positions())
       add_edge(graph_, check, at, "the node is set up first");
+  }
+
+  /// A chassis that misses a move keeps sending to the old node. Only a test shows that it follows the
+  /// database, because a controller is also connected if its relay is not.
+  void check_followers(const Positions& moving, const PlannedMove& move, const Duty& duty) {
+    if (moving.empty() || !is_checked(duty) || context_.desired.has_external_databases() ||
+        (move.changes.empty() && duties_.is_connected(move.to)))
+      return;
+    const std::size_t check =
+        added(graph_.steps[moving.front()].id + " is followed", moving.front(), "followed", kCluster,
+              "check that the chassis follow the database", "each must learn that a gateway moves");
+    for (const Edge& need : std::vector(graph_.needs[moving.front()]))
+      if (need.to != check) add_edge(graph_, check, need.to, "the check comes right before the change");
+    for (const std::size_t at : moving) add_edge(graph_, at, check, "all chassis must learn of the move");
+    std::vector<Gate>& gates = graph_.steps[check].gates;
+    if (gates.empty()) gates.push_back({kCluster, ChassisFollow{}, resources::kAgreement});
+    std::vector<HostName>& chassis = std::get<ChassisFollow>(gates.front().condition).chassis;
+    std::vector<HostName> nodes = duties_.followers(duty);
+    nodes.push_back(move.to);
+    for (const HostName& node : nodes) {
+      const Positions start = duties_.is_connected(node) ? Positions() : starts_of(node);
+      if (std::ranges::count(chassis, node) > 0 || waits_for_any(start, {check})) continue;
+      for (const std::size_t at : start) add_edge(graph_, check, at, "the node is set up first");
+      chassis.push_back(node);
+    }
   }
 
   void check_after(const HostName& node, const Duty& duty) {

@@ -10,7 +10,7 @@
 ///
 /// - The nodes of one router change one at a time, the active one last.
 /// - A node that works is interrupted only while another one is seen to work, and must work again afterwards.
-/// - A gateway moves to a node only when that is seen to work.
+/// - A gateway moves to a node only when that is seen to work, and all chassis follow the database.
 /// - Before a node stops, the routes of its BFD sessions are withdrawn. Afterwards the next node announces
 /// the routers.
 ///

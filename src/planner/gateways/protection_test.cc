@@ -257,8 +257,24 @@ TEST_F(GatewayProtectionTest, a_move_waits_for_the_steps_of_its_node) {
   std::set<std::string> needs;
   for (const StepNeed& need : plan_.steps.back().needs) needs.insert(need.step);
   EXPECT_EQ(plan_.steps.back().id, member.text());
-  EXPECT_EQ(needs,
-            (std::set<std::string>{"bridge/n1/br-ex", "bridge/n1/br-ex-works", "ha-chassis/g/n1-needs-n1"}));
+  EXPECT_EQ(needs, (std::set<std::string>{"bridge/n1/br-ex", "bridge/n1/br-ex-works",
+                                          "ha-chassis/g/n1-followed", "ha-chassis/g/n1-needs-n1"}));
+  const auto check = std::ranges::find(plan_.steps, "ha-chassis/g/n1-followed", &Step::id);
+  EXPECT_EQ(std::get<ChassisFollow>(check->gates.at(0).condition), (ChassisFollow{{"n2", "n1"}}));
+}
+
+TEST_F(GatewayProtectionTest, only_a_disconnected_chassis_with_a_bound_port_misses_a_move) {
+  const auto missed = [&] {
+    const resources::Context live = context();
+    const Duties duties(plan_, live, resources::live_model(live));
+    return duties.why_move_is_missed(duties.all().begin()->second);
+  };
+  overrides.set({"n1", resources::connection_status_look()}, TextSeen{"not connected"});
+  EXPECT_EQ(missed(), "");
+  bind("guest", "n1");
+  EXPECT_EQ(missed(), "ovn-controller on n1 is not connected, and would miss the move");
+  add({kChassisKind, "n1"}, "n1", "external_ids:ovn-remote");
+  EXPECT_EQ(missed(), "");
 }
 
 TEST(GatewayPrecautions, are_no_way_to_smuggle_a_write_into_a_saved_plan) {
