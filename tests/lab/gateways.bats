@@ -122,6 +122,26 @@ drain() { key "$1" 'state = "maintenance"'; }
   gateway_is n2
 }
 
+@test "a rebooted gateway whose uplink has died does not take the router back" {
+  local pid code=0
+  kiln reboot --node n1 --auto-approve > reboot.log 2>&1 &
+  pid=$!
+  eventually 60 grep -q "did stop ovn-controller" reboot.log
+  while kill -0 "$pid" 2> /dev/null; do # the lab plugs the NIC in again at boot
+    port n1 nomaster 2> /dev/null || true
+    sleep 0.2
+  done
+  wait "$pid" || code=$?
+  cat reboot.log
+  [ "$code" = 7 ]
+  grep -q "n1 cannot reach the next hop 203.0.113.1" reboot.log
+  gateway_is n2
+  floating_ip_answers
+  port n1 master eth2
+  run -0 apply
+  eventually 60 gateway_is n1
+}
+
 @test "both gateways cannot be drained, unless the loss is accepted" {
   drain n1
   drain n2

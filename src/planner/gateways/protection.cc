@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
@@ -61,6 +62,7 @@ class GatewayProtection {
           check_before(steps_of(node, Effect::changes), other, *duty, true);
         if (duty->active == node) hand_over(*duty, other);
         if (is_interrupted || turn + 1 < nodes.size()) check_after(node, *duty);
+        if (duty->active == node && !other.empty()) return_after_reboot(*duty);
       }
     }
   }
@@ -89,6 +91,10 @@ class GatewayProtection {
     for (const auto& [waiting, node] : waiting_)
       if (const auto check = added_.find(node + " works"); check != added_.end())
         add_edge(graph_, waiting, check->second, kOneAtATime);
+    for (const auto& [boot, last] : returns_)
+      for (std::size_t at = 0; at < graph_.steps.size(); ++at)
+        if (std::ranges::count(graph_.needs[at], boot, &Edge::to) > 0)
+          add_edge(graph_, at, last, kOneAtATime);
     return in_order(std::move(graph_));
   }
 
@@ -255,26 +261,71 @@ class GatewayProtection {
     const Positions stops = steps_of(duty.active, Effect::stops);
     if (stops.empty() || context_.desired.has_external_databases()) return;
     if (next.empty()) return withdraw_routes(duty, stops.front());
-    for (const Duty::Segment& segment : duty.segments)
-      if (const std::string bridge = duties_.bridge_of(next, segment.physnet, true); !bridge.empty())
-        announce(stops.front(), duty.active, next, {bridge, segment.vlan, {segment.mac}});
-  }
-
-  /// OVN announces a gateway only a second after it has moved. This step runs beside the stop, which takes
-  /// longer than the move.
-  void announce(std::size_t stop, const HostName& node, const HostName& next, AnnounceMacs more) {
-    const std::size_t at = added(node + " moves to " + next, stop, "announce-" + next, next,
-                                 "announce the gateways that move from " + node,
-                                 "the switches send to the old node until they learn the new one");
+    const std::size_t stop = stops.front();
+    const std::size_t at = announce(stop, duty, next, "announce the gateways that move from " + duty.active);
+    if (at == stop) return;
     for (const Edge& need : std::vector(graph_.needs[stop]))
       add_edge(graph_, at, need.to, "it runs together with the stop");
-    Step& step = graph_.steps[at];
-    step.guards = {{kCluster, ChassisGone{node}, resources::kAgreement}};
-    for (Action& action : step.actions)
-      if (auto& known = std::get<AnnounceMacs>(action);
-          known.bridge == more.bridge && known.vlan == more.vlan)
-        return known.macs.push_back(more.macs.front());
-    step.actions.emplace_back(std::move(more));
+    graph_.steps[at].guards = {{kCluster, ChassisGone{duty.active}, resources::kAgreement}};
+  }
+
+  /// Left to BFD, each chassis would change back to a rebooted node at another time, and before its uplink is
+  /// tested. So it has the lowest priority until it works.
+  void return_after_reboot(const Duty& duty) {
+    const HostName& node = duty.active;
+    const Positions steps = steps_of(node, Effect::interrupts);
+    const auto boot = std::ranges::find_if(steps, [&](std::size_t at) {
+      return !graph_.steps[at].actions.empty() &&
+             std::holds_alternative<Reboot>(graph_.steps[at].actions.front());
+    });
+    if (boot == steps.end() || duty.gateway.port == nullptr || duty.uses_bgp || !is_checked(duty) ||
+        !added_.contains(node + " works") || context_.desired.has_external_databases())
+      return;
+    const network::Candidate& own = duty.gateway.candidates.front();
+    const std::int64_t lowest = duty.gateway.candidates.back().priority - 1;
+    if (own.chassis != node || own.row->manager() != network::Manager::configuration || lowest < 0) return;
+    const auto set_priority = [&](const char* name, std::string title, std::int64_t priority) {
+      const std::size_t at = added(node + ' ' + name, *boot, name, kCluster, std::move(title),
+                                   "a node gets its gateways back only when it works");
+      std::vector<Action>& actions = graph_.steps[at].actions;
+      if (actions.empty()) actions.emplace_back(Transact{Database::northbound, {}});
+      std::get<Transact>(actions.front())
+          .transaction.emplace_back(ovsdb::Update{own.row->kind->table,
+                                                  {{"_uuid", "==", ovsdb::Value(own.row->uuid)}},
+                                                  {{"priority", priority}}});
+      return at;
+    };
+    const std::size_t lower = set_priority("lower", "lower the gateway priority of " + node, lowest);
+    const std::size_t raise = set_priority("raise", "restore the gateway priority of " + node, own.priority);
+    for (const Edge& need : std::vector(graph_.needs[*boot]))
+      add_edge(graph_, lower, need.to, "the node stops first");
+    add_edge(graph_, *boot, lower, "the gateways must stay away");
+    add_edge(graph_, raise, added_.at(node + " works"), "the node must work first");
+    const std::size_t last = announce(raise, duty, node, "announce the gateways that return to " + node);
+    add_edge(graph_, last, raise, "the gateways move first");
+    graph_.steps[raise].gates.push_back(
+        {node, PortBound{"cr-" + duty.gateway.port->name()}, resources::kAgreement});
+    returns_.emplace(*boot, last);
+  }
+
+  /// OVN announces a gateway only a second after it has moved. Returns the step that does it sooner, or
+  /// `cause` if the gateway is on no bridge of the node.
+  std::size_t announce(std::size_t cause, const Duty& duty, const HostName& node, const std::string& title) {
+    std::size_t at = cause;
+    for (const Duty::Segment& segment : duty.segments) {
+      const std::string bridge = duties_.bridge_of(node, segment.physnet, true);
+      if (bridge.empty()) continue;
+      at = added(graph_.steps[cause].id + " moves to " + node, cause, "announce-" + node, node, title,
+                 "the switches send to the old node until they learn the new one");
+      std::vector<Action>& actions = graph_.steps[at].actions;
+      auto same = std::ranges::find_if(actions, [&](const Action& one) {
+        return std::get<AnnounceMacs>(one).bridge == bridge &&
+               std::get<AnnounceMacs>(one).vlan == segment.vlan;
+      });
+      if (same == actions.end()) same = actions.insert(same, AnnounceMacs{bridge, segment.vlan, {}});
+      std::get<AnnounceMacs>(*same).macs.push_back(segment.mac);
+    }
+    return at;
   }
 
   /// A session stays `up` when its chassis stops, and so its routes stay in use.
@@ -307,7 +358,8 @@ class GatewayProtection {
   std::map<HostName, std::vector<NodeStep>> steps_;
   StepGraph graph_;
   std::map<std::string, std::size_t> added_;
-  std::set<std::pair<std::size_t, HostName>> waiting_;  ///< a step, and the node that it waits for
+  std::set<std::pair<std::size_t, HostName>> waiting_;     ///< a step, and the node that it waits for
+  std::set<std::pair<std::size_t, std::size_t>> returns_;  ///< a reboot, and the step that ends its return
 };
 
 }  // namespace

@@ -12,7 +12,8 @@
 /// - A node that works is interrupted only while another one is seen to work, and must work again afterwards.
 /// - A gateway moves to a node only when that is seen to work, and all chassis follow the database.
 /// - Before a node stops, the routes of its BFD sessions are withdrawn. Afterwards the next node announces
-/// the routers.
+///   the routers.
+/// - A rebooted node gets its gateways back when it is seen to work.
 ///
 /// A node that does not work now waits for nothing. network/losses/ defers the changes for which no other
 /// node can work.

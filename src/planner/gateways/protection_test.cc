@@ -138,6 +138,29 @@ TEST_F(GatewayProtectionTest, a_drain_checks_the_next_node_which_then_announces_
             "chassis/n2-needs-n1\n");
 }
 
+TEST_F(GatewayProtectionTest, a_rebooted_node_has_the_lowest_priority_until_it_works) {
+  for (const auto& [id, action] : std::vector<std::pair<std::string, Action>>{
+           {"stop", StopChassis{}}, {"boot", Reboot{"1"}}, {"next", DaemonReload{}}}) {
+    Step step;
+    step.id = id;
+    step.host = id == "next" ? "n3" : "n2";
+    step.actions = {action};
+    if (!plan_.steps.empty()) step.needs = {{plan_.steps.back().id, "in turn"}};
+    plan_.steps.push_back(std::move(step));
+  }
+  const resources::Context live = context();
+  protect_gateways(plan_, live, {plan_, live, resources::live_model(live)}, {});
+  std::string order;
+  for (const Step& step : plan_.steps) {
+    if (step.host == "n1") continue;
+    order += step.id + ' ';
+    if (step.host != kiln::kCluster) continue;
+    const auto& update = std::get<ovsdb::Update>(std::get<Transact>(step.actions.at(0)).transaction.at(0));
+    order += std::to_string(update.row.at("priority").as_integer().value_or(-1)) + ' ';
+  }
+  EXPECT_EQ(order, "stop boot-lower 97 boot boot-works boot-raise 99 boot-raise-announce-n2 next ");
+}
+
 TEST_F(GatewayProtectionTest, the_active_node_waits_for_each_fault_of_the_standby) {
   drain("n2");
   overrides.set({"n1", resources::connection_status_look()}, TextSeen{"not connected"});
