@@ -146,6 +146,7 @@ drain() { key "$1" 'state = "maintenance"'; }
   drain n1
   drain n2
   run -7 apply
+  [[ $output != *✗* ]]
   eventually 60 floating_ip_answers
   run -0 apply --allow-loss router/edge
   run -1 kiln doctor

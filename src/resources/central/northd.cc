@@ -81,8 +81,11 @@ class Northd : public Resource {
         daemon_(northd_daemon(context, node)) {
     if (!daemon_.drained) follow(context);
     for (const NodeSpec* central : context.nodes_with("central")) {
+      // An instance that is drained later in the same run may take over first.
+      if (!central->drained() ||
+          (central->name != host() && resources::is_active(context.facts, central->name, kNorthdUnit)))
+        others_.push_back(central->name);
       if (central->drained()) continue;
-      others_.push_back(central->name);
       if (daemon_.drained)
         needs_.push_back({northd_id(central->name), "another ovn-northd must be ready to take over"});
     }
@@ -219,7 +222,7 @@ class Northd : public Resource {
   Daemon daemon_;
   Turn turn_ = Turn::none;
   std::string release_;           ///< that its program is to be of
-  std::vector<HostName> others_;  ///< centrals that are not in maintenance
+  std::vector<HostName> others_;  ///< the centrals whose ovn-northd can take over
 };
 
 /// On a node that the file no longer makes a central. Its environment file goes last: it marks what is to be

@@ -45,6 +45,16 @@ TEST(Northd, is_configured_run_and_enabled_where_there_is_nothing) {
             "  until ovn-northd active or standby on n1\n");
 }
 
+TEST(Northd, may_hand_over_to_an_instance_that_is_drained_later) {
+  Bench bench(3);
+  for (const char* node : {"n1", "n2"}) bench.desired.nodes[node].state = "maintenance";
+  bench.lack_all(kId);
+  bench.see("n1", kNorthd, running(kCommandLine));
+  EXPECT_TRUE(bench.steps(kId).contains("ovn-northd active on n3")) << bench.steps(kId);
+  bench.see("n2", kNorthd, running(kCommandLine));
+  EXPECT_TRUE(bench.steps(kId).contains("ovn-northd active on n2")) << bench.steps(kId);
+}
+
 TEST(Northd, gives_every_central_to_ovn_ctl) {
   Bench bench(2);
   bench.desired.nodes["n2"].address = "2001:db8::2";
