@@ -37,6 +37,11 @@ class RebootPlanning {
     if (!reboot_.refusals.empty()) return std::move(reboot_);
     find_what_works();
     for (const HostName& name : reboot_.order) add_node(context_.node(name));
+    const std::vector<const NodeSpec*> centrals = context_.nodes_with("central");
+    if (std::ranges::any_of(reboot_.order, [&](const HostName& name) { return is_central(name); }))
+      for (const NodeSpec* central : centrals)
+        if (central->drained() && centrals.size() > 1)
+          add_hand_over(*central, "hand-back", "a node in maintenance may have become a leader");
     protect_gateways(reboot_.plan, context_, {reboot_.plan, context_, resources::live_model(context_)}, {});
     finish_draft(reboot_.plan, desired_.cluster.name);
     reboot_.plan.losses = losses_of_reboots(reboot_.order, context_);
@@ -109,7 +114,8 @@ class RebootPlanning {
   }
 
   void add_node(const NodeSpec& node) {
-    if (is_central(node.name) && context_.nodes_with("central").size() > 1) add_hand_over(node);
+    if (is_central(node.name) && context_.nodes_with("central").size() > 1)
+      add_hand_over(node, "hand-over", "rebooting a leader would make its clients wait for an election");
     if (!node.drained()) add_stop(node);
     add_reboot(node);
   }
@@ -124,9 +130,8 @@ class RebootPlanning {
   }
 
   /// Which of them leads by then is not known yet: one that follows has nothing to hand over.
-  void add_hand_over(const NodeSpec& node) {
-    Step hand_over = step(node.name, "hand-over", "transfer database leadership to other members",
-                          "rebooting a leader would make its clients wait for an election");
+  void add_hand_over(const NodeSpec& node, const char* name, const char* why) {
+    Step hand_over = step(node.name, name, "transfer database leadership to other members", why);
     for (const Database database : kClustered) hand_over.actions.push_back(HandOver{database});
     for (const Database database : kClustered)
       hand_over.gates.push_back({node.name, MemberFollows{database}, resources::kAgreement});

@@ -133,6 +133,12 @@ TEST_F(RebootTest, what_is_stopped_on_purpose_is_not_waited_for) {
     EXPECT_EQ(describe(gate.condition).find("ovn-controller"), std::string::npos);
 }
 
+TEST_F(RebootTest, a_central_node_in_maintenance_does_not_stay_a_leader) {
+  desired_.nodes["n3"].state = "maintenance";
+  EXPECT_EQ(plan({.only = {"n2"}, .but = {}}).plan.steps.back().id, "reboot/n3:hand-back");
+  EXPECT_EQ(plan({.only = {"n4"}, .but = {}}).plan.steps.back().id, "reboot/n4:reboot");
+}
+
 TEST_F(RebootTest, is_refused_while_an_apply_has_something_to_do) {
   Change change;
   change.id = {"chassis", "n1"};
