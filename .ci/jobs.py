@@ -148,7 +148,7 @@ class Jobs:
         # Each file has its own network, so all labs have the same addresses and can share snapshots.
         apart = [] if has_tag(text, "online") else ["lab/lab", "apart"]
         job.command = ["env", f"KILN={self.needs.kiln(preset)}", *apart, *BATS, test.path]
-        job.load = Load.TIMED if has_tag(text, "timed") or re.search(r"lab up .*--kernel", text) else Load.LAB
+        job.load = Load.TIMED if has_tag(text, "timed") or re.search(r"lab up .*--(kernel|vm)", text) else Load.LAB
         job.read = reader_of_tap(test)
         extra = [str(file) for file in sorted(Path("tests").glob("*/packages*.txt"))]
         job.after = self.packages(test, "lab", *extra) + self.needs.built(preset, "kiln") + self.needs.lab(preset, text)

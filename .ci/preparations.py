@@ -11,7 +11,7 @@ PARTS = ".ci/parts"
 def base_options(text: str) -> list[str]:
     """The options of `lab/lab base` for each image, beside the default one, that a lab file needs. Labs have no network."""
     starts = "\n".join(re.findall(r"(?:lab_setup|lab up) .*", text))
-    hosts = re.findall(r"--bare|--kernel(?:=built)?|--release [a-z]+(?: --kernel)?", starts)
+    hosts = re.findall(r"--bare|--vm|--kernel(?:=built)?|--release [a-z]+(?: --kernel)?", starts)
     release = [option for option in hosts if option.startswith("--release")][:1]
     offers = [" ".join([*release, "--offer", offer]) for offer in re.findall(r"lab offer ([a-z-]+)", text)]
     return sorted(option for option in {*hosts, *offers} if "noble" not in option or os.environ.get("KILN_LAB_UBUNTU_MIRROR"))
@@ -68,4 +68,5 @@ class Preparations:
         name, command = f"lab base {options}".strip(), ["lab/lab", "base", *options.split()]
         if options == "--kernel=built":  # it compiles Linux on all cores
             return self.step(name, command, [self.base_image("--kernel"), *self.packages("lab/packages-linux.txt")], Load.BUILD)
-        return self.step(name, command, self.packages("lab/packages.txt"), lock="lab base")
+        packages = ["lab/packages.txt", *(["lab/packages-vm.txt"] if options == "--vm" else [])]
+        return self.step(name, command, self.packages(*packages), lock="lab base")

@@ -36,6 +36,7 @@ lab_freeze() (
   require_lab
   image=${1:-$name} paused=()
   image_name "$image"
+  for n in $(nodes); do ! has_ifupdown "$n" || die "$n was created with --vm, so the lab cannot be frozen"; done
   new=$frozen/.$image.new old=$frozen/.$image.old
   hold "$frozen/.$image.lock"
   rm -rf --one-file-system "$new" "$old"

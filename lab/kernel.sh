@@ -65,14 +65,10 @@ kernel_boot() {
   local n=$1 d=$dir/nodes/$1 cards=() card address
   mkdir -p "$(node_cgroup "$n")/payload/init.scope"
   echo "$BASHPID" > "$(node_cgroup "$n")/payload/init.scope/cgroup.procs"
-  ip netns exec "$id-$n" sysctl -qw net.ipv6.conf.{all,default}.disable_ipv6=1
-  while read -r card _ address _; do
-    card=${card%@*}
-    # A tap: on a raw socket it would hear its own frames, and its bridges would learn them on the wrong side.
-    printf '%s\n' "link add br-$card up type bridge mcast_snooping 0" "tuntap add tap-$card mode tap" \
-      "link set tap-$card up master br-$card" "link set $card address 0e${address#??} up master br-$card" | ip -n "$id-$n" -batch -
+  net_taps "$n"
+  while read -r card address; do
     cards+=("vec${card#eth}:transport=tap,ifname=tap-$card,depth=128,gro=1,mac=$address")
-  done < <(ip -n "$id-$n" -br link show type veth)
+  done < "$d/taps"
   # shellcheck disable=SC2016
   exec ip netns exec "$id-$n" unshare --mount --pid --fork sh -ec 'mount --bind "$1" "$0/mnt"; mount -t proc proc "$0/proc"
     mount --bind /dev "$0/dev"; mount -t tmpfs tmpfs "$0/tmp"; echo "exit 133" > "$0/tmp/reboot"; chmod +x "$0/tmp/reboot"; shift

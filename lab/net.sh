@@ -70,6 +70,7 @@ net_wire() { # NODE CARD BRIDGE
 # The namespace is made first and goes last: without it there is nothing.
 net_unplug() {
   [ -e "/run/netns/$id-$1" ] || return 0
+  net_remove_trunks "$1"
   ip -n "$id" link delete "$1-mgmt" 2>/dev/null || true
   ip -n "$id" link delete "$1-underlay" 2>/dev/null || true
   ip netns delete "$id-$1" 2>/dev/null || true
@@ -79,11 +80,54 @@ net_unplug() {
 # they did their part, so the one who comes last does it right.
 net_attach() (
   hold "$dir/nodes/$1/net.lock"
-  local mgmt=mgmt underlay=underlay
+  local mgmt=mgmt underlay=underlay plug card networks port
   if [ -e "$dir/nodes/$1/cut" ]; then mgmt=void underlay=void; fi
   ip -n "$id" link show "$1-underlay" > /dev/null 2>&1 || exit 0   # off: plugged at boot
-  ip -n "$id" link set "$1-mgmt" master "$mgmt"
-  ip -n "$id" link set "$1-underlay" master "$underlay"
+  [ -e "$dir/nodes/$1/plugs/eth0" ] || ip -n "$id" link set "$1-mgmt" master "$mgmt"
+  [ -e "$dir/nodes/$1/plugs/eth1" ] || ip -n "$id" link set "$1-underlay" master "$underlay"
+  for plug in "$dir/nodes/$1"/plugs/eth?; do
+    [ -e "$plug" ] || break
+    card=${plug##*/} networks=$(<"$plug")
+    case $card in eth0) port=$1-mgmt ;; eth1) port=$1-underlay ;; *) port=$1-$card ;; esac
+    if [ -e "$dir/nodes/$1/cut" ]; then
+      networks=void
+    elif [[ $networks == *:* ]]; then
+      net_trunk "$1-t${card#eth}" "$networks"
+      networks=$1-t${card#eth}
+    fi
+    ip -n "$id" link set "$port" master "$networks"
+  done
 )
+
+# Creates a bridge that trunk.py connects to the switches, unless it exists.
+net_trunk() { # BRIDGE "[VLAN:]SWITCH..."
+  local network taps=()
+  ! ip -n "$id" link show "$1" &> /dev/null || return 0
+  ip -n "$id" link add "$1" up type bridge mcast_snooping 0
+  for network in "all:$1" $2; do
+    [[ $network == *:* ]] || network=0:$network
+    printf '%s\n' "tuntap add $1-${network%:*} mode tap" "link set $1-${network%:*} up master ${network#*:}" | ip -n "$id" -batch -
+    taps+=("${network%:*}=$1-${network%:*}")
+  done
+  ip netns exec "$id" "$here/trunk.py" "$1-all" "${taps[@]:1}"
+}
+
+net_remove_trunks() { # NODE [NUMBER of a NIC]
+  [ -d "$dir/nodes/$1/plugs" ] || return 0
+  { ip -n "$id" -br link show || true; } | sed -n "s/^\($1-t${2:-[0-9]}[^ ]*\) .*/link delete \1/p" | ip -n "$id" -force -batch - || true
+} 2> /dev/null
+
+# Bridges each NIC of a host with its own kernel to the tap tap-CARD. nodes/<node>/taps gets a line "CARD MAC" for each.
+# On a raw socket the kernel would hear its own frames, and its bridges would learn them on the wrong side.
+net_taps() {
+  local card address
+  ip netns exec "$id-$1" sysctl -qw net.ipv6.conf.{all,default}.disable_ipv6=1
+  while read -r card _ address _; do
+    card=${card%@*}
+    printf '%s\n' "link add br-$card up type bridge mcast_snooping 0" "tuntap add tap-$card mode tap" \
+      "link set tap-$card up master br-$card" "link set $card address 0e${address#??} up master br-$card" | ip -n "$id-$1" -batch -
+    echo "$card $address"
+  done < <(ip -n "$id-$1" -br link show type veth | sort) > "$dir/nodes/$1/taps"
+}
 
 mac() { printf '0a:00:0a:%02x:%02x:%02x' "${net##*.}" "$2" $((10 + $1)); }

@@ -209,6 +209,7 @@ node_boot() (
     mkdir -p "$cgroup"
     echo "$BASHPID" > "$cgroup/cgroup.procs"
   done
+  ! is_vm "$n" || vm_boot "$n"
   ! has_kernel "$n" || kernel_boot "$n"
   repo=$(<"$d/base")/repo
   [ ! -d "$repo" ] || binds=(--bind-ro="$repo:/srv/lab-repo")
@@ -222,6 +223,7 @@ node_boot() (
 # Waits until sshd of a boot with a PID 1 other than OLD answers.
 node_wait() {
   local n=$1 old=${2:-} d=$dir/nodes/$1 leader deadline=$((SECONDS + 120))
+  if is_vm "$n"; then vm_wait "$@"; return; fi
   while ((SECONDS < deadline)); do
     if leader=$(node_leader "$n") && [ "$leader" != "$old" ] && { has_kernel "$n" || node_listens "$n" "$leader"; }; then
       # It cannot be reached while it is cut: that it listens must do.
@@ -230,13 +232,16 @@ node_wait() {
         return 0
       fi
     fi
-    if [ "$(<"$d/want")" = off ]; then
-      tail -n 5 "$d/console.log" >&2
-      die "$n powered off while booting; see $d/console.log"
-    fi
+    node_require_wanted "$n"
     sleep 0.1
   done
   die "$n: no sshd after 120 s; see $d/console.log and lab/lab journal $n"
+}
+
+node_require_wanted() {
+  [ "$(<"$dir/nodes/$1/want")" = off ] || return 0
+  tail -n 5 "$dir/nodes/$1/console.log" >&2
+  die "$1 powered off while booting; see $dir/nodes/$1/console.log"
 }
 
 # The machine's scheduler gives each session an equal share (sched(7), The autogroup feature). A container has a session for
@@ -299,7 +304,7 @@ node_clean() {
     rm -f "$machine_locks/inode-$(stat -c %d:%i "$root")"
     umount "$root" 2>/dev/null || umount -l "$root"
   fi
-  rm -rf "/run/systemd/nspawn/propagate/$id-$n" "/run/systemd/nspawn/unix-export/$id-$n"
+  rm -rf "/run/systemd/nspawn/propagate/$id-$n" "/run/systemd/nspawn/unix-export/$id-$n" "$(vm_socket "$n")"
   # ./check adds the host's CPU time to the cost of its test.
   [ -z "${KILN_LAB_CPU_LOG:-}" ] || grep -s '^usage_usec' "$(node_cgroup "$n")/cpu.stat" >> "$KILN_LAB_CPU_LOG" || true
   for cgroup in $(node_cgroups "$n"); do
@@ -320,6 +325,7 @@ node_exec() {
   local n=$1 leader
   shift
   find_leader "$n" || die "$n is off: lab/lab start $n"
+  ! is_vm "$n" || vm_exec "$n" "${*@Q}"
   ! has_kernel "$n" || lab_ssh "$n" "${*@Q}"
   umask 022
   exec nsenter -t "$leader" -m -u -i -n -p -r -- /usr/bin/env -i -C /root HOME=/root USER=root \

@@ -168,7 +168,7 @@ print_status() {
 
 # The [ssh] and [nodes.*] tables of a kiln file for the hosts that are up.
 print_toml() {
-  local become=$1 n
+  local become=$1 n datapath
   printf '[ssh]\n'
   if [ -n "$become" ]; then
     printf 'user = "kiln"\nbecome = "sudo"\n'
@@ -178,6 +178,8 @@ print_toml() {
   printf 'identity-file = "%s"\nknown-hosts = "%s"\n' "$dir/key" "$dir/known_hosts"
   for n in $(nodes); do
     node_leader "$n" > /dev/null && ! is_peer "$n" || continue
+    datapath=netdev
+    ! has_ifupdown "$n" || datapath=system
     cat <<EOF
 
 [nodes.$n]
@@ -185,7 +187,7 @@ address = "$(node_address "$n")"
 encap = { ip = "$(node_underlay "$n")" }
 
 [nodes.$n.bridges.br-phys]
-datapath = "netdev"
+datapath = "$datapath"
 port = "eth1"
 address = "$(node_underlay "$n")/25"
 EOF
