@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 
 #include "base/text.h"
@@ -14,6 +15,7 @@
 #include "resources/context.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
+#include "resources/ovs/workload_unit.h"
 #include "resources/provider/provider.h"
 #include "resources/relay/relay.h"
 #include "resources/resources.h"
@@ -96,6 +98,8 @@ class RebootPlanning {
         const RowSpec* port = desired_.find(catalog::logical_switch_port(), workload.port);
         if (port || !workload.iface_id.empty())
           ports_[workload.node].push_back(port ? port->row_name() : workload.iface_id);
+        if (const std::string lease = resources::expected_lease(workload, port); !lease.empty())
+          leases_[workload.node].push_back(resources::lease_gate(workload, lease));
       }
   }
 
@@ -187,7 +191,10 @@ class RebootPlanning {
       const ProviderLook provider = resources::provider_look(desired_.provider, node);
       reboot.gates.push_back({node.name, ProviderAnswers{provider.address, provider.port}, kReady});
     }
-    if (runs_controller(node)) add_gates_of_chassis(node, reboot);
+    if (runs_controller(node)) {
+      add_gates_of_chassis(node, reboot);
+      std::ranges::copy(leases_[node.name], std::back_inserter(reboot.gates));
+    }
     reboot.risk = is_central(node.name) ? Risk::quorum : Risk::data_plane;
     add(std::move(reboot));
   }
@@ -217,6 +224,7 @@ class RebootPlanning {
   resources::Context context_;
   std::map<HostName, std::set<std::string>> units_;
   std::map<HostName, std::vector<std::string>> ports_;  ///< of workloads
+  std::map<HostName, std::vector<Gate>> leases_;
   RollingReboot reboot_;
 };
 

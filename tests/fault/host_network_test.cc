@@ -16,6 +16,7 @@
 #include "model/spec.h"
 #include "ovsdb/operation.h"
 #include "ovsdb/value.h"
+#include "planner/reboot.h"
 #include "support/fake_cluster.h"
 #include "support/fake_ovsdb.h"
 #include "support/fake_systemd.h"
@@ -207,6 +208,21 @@ Story dhcp_workload_moves() {
   story.then = story.first;
   story.then->workloads.at("vm3").node = "n2";
   return story;
+}
+
+TEST(DhcpWorkload, a_reboot_waits_for_its_lease) {
+  Lab lab(dhcp_workload_moves().first);
+  ASSERT_THAT(apply_in_rounds(lab), IsEmpty());
+  const engine::Planned planned = lab.plan();
+  std::vector<std::string> waits;
+  const planner::RollingReboot reboot = planner::plan_reboot(lab.desired, planned.facts, planned.plan, {});
+  for (const Step& step : reboot.plan.steps)
+    for (const Gate& gate : step.gates)
+      if (const auto* lease = std::get_if<AddressLeased>(&gate.condition))
+        waits.push_back(step.id + ' ' + gate.host + ' ' + describe(Condition(*lease)));
+  EXPECT_THAT(waits, ::testing::ElementsAre(::testing::StartsWith("reboot/n3:reboot n3 ")));
+  EXPECT_EQ(lab.reboot(), "");
+  EXPECT_THAT(lab.remaining(), IsEmpty());
 }
 
 /// The port is bound on a host whose namespace has the address.

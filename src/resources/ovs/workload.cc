@@ -46,14 +46,6 @@ std::string iface_id_of(const WorkloadSpec& spec, const RowSpec* port) {
   return port ? port->row_name() : spec.iface_id;
 }
 
-/// The IPv4 address that OVN offers to the workload's DHCP client, or "" if none is known.
-std::string expected_lease(const WorkloadSpec& spec, const RowSpec* port) {
-  if (!spec.dhcp || !port || port->text("dhcpv4-options").empty() || !port->flag("enabled")) return {};
-  for (const std::string& ip : spec.ips())
-    if (!ip.contains(':')) return ip.substr(0, ip.find('/'));
-  return {};
-}
-
 /// The host from which the workload moves with its port: "" if there is none, and nothing if other
 /// workloads or several hosts are involved.
 std::optional<HostName> only_holder(const std::string& workload, const std::string& iface_id,
@@ -199,8 +191,7 @@ class Workload : public Resource {
     if (move_.overlaps()) steps.push_back(move_.hand_over_step(change));
     if (!lease_.empty()) {
       Step step = make_step(change, kLeaseStep, "");
-      // A client that started long before its port was bound retries only once a minute.
-      step.gates.push_back({host(), AddressLeased{spec().name, lease_}, Duration{90000}});
+      step.gates.push_back(lease_gate(spec(), lease_));
       add_step(steps, std::move(step));
     }
     if (move_.overlaps()) steps.push_back(move_.finish_step(change));

@@ -125,6 +125,19 @@ int outer_mtu(const WorkloadSpec& workload) {
   return std::max(workload.mtu, kDefaultVethMtu);
 }
 
+std::string expected_lease(const WorkloadSpec& workload, const RowSpec* port) {
+  if (!workload.dhcp || port == nullptr || port->text("dhcpv4-options").empty() || !port->flag("enabled"))
+    return {};
+  for (const std::string& ip : workload.ips())
+    if (!ip.contains(':')) return ip.substr(0, ip.find('/'));
+  return {};
+}
+
+Gate lease_gate(const WorkloadSpec& workload, const std::string& lease) {
+  // A client that started long before its port was bound retries only once a minute.
+  return {workload.node, AddressLeased{workload.name, lease}, Duration{90000}};
+}
+
 std::string WorkloadUnit::text() const {
   std::string lines = header + "[Unit]\nDescription=kiln: workload " + spec.name +
                       "\nAfter=network-pre.target " + kSwitchUnit + '\n';

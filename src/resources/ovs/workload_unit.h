@@ -4,6 +4,8 @@
 #include <vector>
 
 #include "model/fact.h"
+#include "model/plan.h"
+#include "model/row.h"
 #include "model/spec.h"
 
 /// The systemd unit that creates a workload's namespace and interface, also after a reboot. The unit is the
@@ -17,6 +19,13 @@ std::string inner_link(const WorkloadSpec& workload);
 
 /// The MTU of the host's end of a veth, which drops larger frames. It keeps its default where that is enough.
 int outer_mtu(const WorkloadSpec& workload);
+
+/// The IPv4 address that OVN offers to the workload's DHCP client, or "" if none is known. `port` may be
+/// null.
+std::string expected_lease(const WorkloadSpec& workload, const RowSpec* port);
+
+/// Waits until the workload's DHCP client has that address.
+Gate lease_gate(const WorkloadSpec& workload, const std::string& lease);
 
 struct WorkloadUnit {
   WorkloadSpec spec;
