@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "resources/paths.h"
 #include "resources/resource.h"
+#include "resources/steps.h"
 
 namespace kiln::resources {
 namespace {
@@ -44,8 +45,8 @@ std::set<std::string> options_in(const std::string& content) {
   return {};
 }
 
-std::string reload_path(const Daemon& daemon) {
-  return daemon.unit + " definition";
+std::string reload_path(const std::string& unit) {
+  return unit + " definition";
 }
 
 std::string state_of(const UnitSeen& unit, bool drained) {
@@ -86,7 +87,7 @@ void Daemon::add_wanted(State& state) const {
   // What systemd knows of a masked unit, and how one that does not run was started, is of no matter.
   if (!drained) {
     state[arguments_path()] = arguments;
-    state[reload_path(*this)] = std::string("loaded");
+    state[reload_path(unit)] = std::string("loaded");
   }
   state[environment_path] = std::set<std::string>(options.begin(), options.end());
   add_file_wanted(state, drop_in_path(unit));
@@ -97,7 +98,7 @@ std::optional<std::string> Daemon::add_observed(const Facts& facts, const HostNa
   if (auto why = why_unknown(facts, probes(host))) return why;
   if (const auto* seen = facts.seen<UnitSeen>(host, UnitLook{unit})) {
     state[unit] = state_of(*seen, drained);
-    if (!drained) state[reload_path(*this)] = std::string(seen->needs_reload ? "changed on disk" : "loaded");
+    if (!drained) state[reload_path(unit)] = std::string(seen->needs_reload ? "changed on disk" : "loaded");
     std::set<std::string> running;
     for (const std::string& argument : seen->command_line)
       if (arguments.contains(argument) ||
@@ -123,7 +124,7 @@ std::vector<Action> Daemon::configure(const Change& change) const {
     actions.push_back(WriteFile{.path = environment_path, .content = environment(), .mode = 0644});
   if (change.touches(drop_in_path(unit)))
     actions.push_back(WriteFile{.path = drop_in_path(unit), .content = drop_in(), .mode = 0644});
-  if (change.touches(drop_in_path(unit)) || change.touches(reload_path(*this)))
+  if (change.touches(drop_in_path(unit)) || change.touches(reload_path(unit)))
     actions.push_back(DaemonReload{});
   return actions;
 }
@@ -188,11 +189,30 @@ void add_file_seen(const Facts& facts, const HostName& host, const std::string& 
     observed[path] = std::string(seen->content == content ? "current" : "differs");
 }
 
+FileLook outdated_look(const std::string& unit) {
+  return {"/run/" + unit + ".outdated"};
+}
+
+void add_unit_load_seen(const Facts& facts, const HostName& host, const std::string& unit, State& observed) {
+  const auto file = observed.find(unit_path(unit));
+  if (file == observed.end() || to_text(file->second) != "current") return;
+  if (facts.seen(host, outdated_look(unit)))
+    file->second = std::string("not started");
+  else if (const auto* seen = facts.seen<UnitSeen>(host, UnitLook{unit}); seen && seen->needs_reload)
+    observed[reload_path(unit)] = std::string("changed on disk");
+}
+
 void add_unit_file_seen(const Facts& facts, const HostName& host, const std::string& unit,
                         const std::string& content, State& observed) {
   add_file_seen(facts, host, unit_path(unit), content, observed);
-  const auto* seen = facts.seen<UnitSeen>(host, UnitLook{unit});
-  if (seen && seen->needs_reload) observed[unit_path(unit)] = std::string("not loaded");
+  add_unit_load_seen(facts, host, unit, observed);
+}
+
+bool add_reload_step(const Change& change, const std::string& unit, std::vector<Step>& steps) {
+  if (!change.touches(reload_path(unit))) return false;
+  steps.push_back(make_step(change, "reload", "reload systemd's unit files"));
+  steps.back().actions = {DaemonReload{}};
+  return change.attributes.size() == 1;
 }
 
 std::vector<std::string> reasons(const Change& change) {

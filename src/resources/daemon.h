@@ -62,9 +62,21 @@ void add_file_wanted(State& wanted, const std::string& path);
 void add_file_seen(const Facts& facts, const HostName& host, const std::string& path,
                    const std::string& content, State& observed);
 
-/// The same of a unit that is wholly kiln's: "not loaded" where systemd still knows an older file.
+/// A file that exists from the moment when kiln rewrites one of its units until it starts, restarts or stops
+/// that unit (shell/write_file.sh, shell/units.sh). A resource that calls the next two functions probes it.
+FileLook outdated_look(const std::string& unit);
+
+/// For a unit whose file is "current" in `observed`. If the unit was started before kiln wrote that file, the
+/// file is "not started". Otherwise NeedDaemonReload adds an attribute that only add_reload_step() acts on,
+/// because systemd also sets that flag on all units after any `systemctl --no-reload enable`.
+void add_unit_load_seen(const Facts& facts, const HostName& host, const std::string& unit, State& observed);
+
+/// add_file_seen() and add_unit_load_seen() for a unit that is wholly kiln's.
 void add_unit_file_seen(const Facts& facts, const HostName& host, const std::string& unit,
                         const std::string& content, State& observed);
+
+/// Adds a step that reloads systemd if the change needs it. Returns true if the change needs nothing else.
+bool add_reload_step(const Change& change, const std::string& unit, std::vector<Step>& steps);
 
 /// Why a change asks for a step, one line for each attribute.
 std::vector<std::string> reasons(const Change& change);

@@ -3,7 +3,7 @@ add_executable(kiln_fault_test
   bring_up_test.cc clients_test.cc converge_test.cc drift.cc endpoints_test.cc every_kind_test.cc examples_test.cc fake_schema_test.cc "${PROJECT_SOURCE_DIR}/src/render/golden_for_test.cc" held_lease_test.cc host_network_test.cc identity_test.cc kill_sweep_test.cc lease_test.cc maintenance_test.cc moves_test.cc
   upgrade_report_test.cc odd_states_test.cc import_test.cc oracle_test.cc property_test.cc provider_test.cc quorum_test.cc recover_test.cc refused_test.cc rollout_test.cc saved_plan_test.cc seeded_faults_test.cc story.cc taken_away_test.cc trouble_test.cc upgrade_openvswitch_test.cc upgrade_test.cc
   every_row_sweep_test.cc fleet_test.cc chassis_rollout_test.cc relay_test.cc destroy_test.cc stopped_guest_test.cc
-  held_port_test.cc lost_database_test.cc podman_test.cc
+  held_port_test.cc lost_database_test.cc podman_test.cc units_test.cc
   review_test.cc membership_test.cc services_test.cc admission_test.cc)
 # stdc++ first: else symbols that gmock leaves open would be taken from the first of kiln's archives that has a copy of
 # them, and the real transport would be linked, which no test here may reach.

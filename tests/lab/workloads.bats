@@ -35,6 +35,31 @@ TOML
   assert_converged
 }
 
+@test "enabling another unit causes only a reload" {
+  started=$(on n1 systemctl show -p InvocationID kiln-workload-vm1 kiln-bridge-br-phys ovn-controller)
+  on n1 systemctl --no-reload enable fstrim.timer
+  on n1 systemctl --no-reload disable fstrim.timer
+  [ "$(on n1 systemctl show -P NeedDaemonReload kiln-workload-vm1)" = yes ]
+  run -0 apply
+  [ "$(on n1 systemctl show -P NeedDaemonReload kiln-workload-vm1)" = no ]
+  [ "$(on n1 systemctl show -p InvocationID kiln-workload-vm1 kiln-bridge-br-phys ovn-controller)" = "$started" ]
+  assert_converged
+}
+
+@test "a unit that was rewritten and loaded, but not restarted, is restarted by the next apply" {
+  on n1 sh -c 'echo "# by hand" >> /etc/systemd/system/kiln-workload-vm1.service &&
+    printf "[Unit]\nRefuseManualStop=yes\n" > /tmp/refuse.conf &&
+    install -D /tmp/refuse.conf /run/systemd/system/kiln-workload-vm1.service.d/refuse.conf'
+  started=$(on n1 systemctl show -P InvocationID kiln-workload-vm1)
+  run ! apply
+  on n1 sh -c 'rm -r /run/systemd/system/kiln-workload-vm1.service.d && systemctl daemon-reload'
+  run -0 changes
+  [ "$output" = "workload/vm1 /etc/systemd/system/kiln-workload-vm1.service not started current" ]
+  run -0 apply
+  [ "$(on n1 systemctl show -P InvocationID kiln-workload-vm1)" != "$started" ]
+  assert_converged
+}
+
 @test "what runs on a host that kiln cannot ask keeps its port, whoever is to have it by the file" {
   on n3 systemctl stop ssh.socket ssh
   sed '/^\[workloads.vm3\]/,$d; s#^port = "ls1/vm1"#port = "ls1/vm3"#; s#^ip = "172.16.255.11/#ip = "172.16.255.33/#' "$file" > taken.toml

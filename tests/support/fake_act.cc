@@ -1,3 +1,4 @@
+#include "resources/daemon.h"
 #include "resources/paths.h"
 #include "support/fake_authority.h"
 #include "support/fake_bgp.h"
@@ -83,6 +84,10 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
     FakeHost& host;
 
     Result<Outcome> operator()(const WriteFile& act) const {
+      const std::string name = act.path.substr(act.path.rfind('/') + 1);
+      if (act.path == resources::unit_path(name) && name.starts_with("kiln-") &&
+          host.content(act.path) != act.content)
+        host.files[resources::outdated_look(name).path];
       return write(host, act.path, act.content, act.mode);
     }
     Result<Outcome> operator()(const CopyFile& act) const { return write(host, act.path, act.sha256, 0644); }

@@ -73,6 +73,7 @@ struct FakeHost {
   std::map<std::string, FakeUnit> units;        ///< that packages or unit files brought
   std::set<std::string> masked;
   std::set<std::string> masked_runtime;
+  bool needs_reload = false;  ///< as after `systemctl --no-reload enable`: every unit has NeedDaemonReload
   std::map<Database, FakeDatabaseFile> databases;
   std::optional<FakeDatabase> switch_database;  ///< conf.db of Open vSwitch
   std::map<std::string, FakeLink> links;

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "model/database.h"
+#include "resources/daemon.h"
 #include "resources/host/logging.h"
 #include "resources/paths.h"
 #include "support/fake_daemon.h"
@@ -128,6 +129,7 @@ void stop_unit(FakeHost& host, const std::string& name) {
 }
 
 void reload_daemon(FakeHost& host) {
+  host.needs_reload = false;
   for (const auto& [path, file] : host.files) {
     const std::string folder = "/etc/systemd/system/";
     const std::string name = path.starts_with(folder) ? path.substr(folder.size()) : "";
@@ -141,6 +143,7 @@ void reload_daemon(FakeHost& host) {
 
 Result<transport::Outcome> run_systemctl(FakeHost& host, const UnitAction& action, Random& random) {
   const std::string& name = action.unit;
+  const std::string outdated = resources::outdated_look(name).path;
   switch (action.verb) {
     case UnitVerb::mask:
       host.masked.insert(name);
@@ -151,8 +154,10 @@ Result<transport::Outcome> run_systemctl(FakeHost& host, const UnitAction& actio
       break;
     case UnitVerb::start:
       KILN_TRY(start_unit(host, name, random));
+      host.files.erase(outdated);
       return transport::Outcome{};
     case UnitVerb::stop:
+      host.files.erase(outdated);
       if (!known_unit(host, name) && !host.units.contains(name))
         return transport::Outcome{.changed = false, .detail = {}};
       stop_unit(host, name);
@@ -160,6 +165,7 @@ Result<transport::Outcome> run_systemctl(FakeHost& host, const UnitAction& actio
     case UnitVerb::restart:
       stop_unit(host, name);
       KILN_TRY(start_unit(host, name, random));
+      host.files.erase(outdated);
       return transport::Outcome{};
     case UnitVerb::reload:  // ovs-systemd-reload: its daemons anew, without what is bound to them
       if (!host.running(name)) return fail(ErrorCode::failed, name + " is not active, cannot reload.");
@@ -195,6 +201,7 @@ void lose_runtime_state(FakeHost& host) {
     unit.command_line.clear();
     unit.since_us = 0;
   }
+  std::erase_if(host.files, [](const auto& file) { return file.first.ends_with(".service.outdated"); });
   host.masked_runtime.clear();
   host.namespaces.clear();
   std::erase_if(host.links, [](const auto& entry) {
@@ -234,7 +241,7 @@ Fact see_unit(const FakeHost& host, const std::string& name) {
                                                                          : "disabled";
   if (found == host.units.end()) return seen;
   const FakeUnit& unit = found->second;
-  seen.needs_reload = !unit.loaded.empty() && unit.loaded != definition_of(host, name);
+  seen.needs_reload = host.needs_reload || (!unit.loaded.empty() && unit.loaded != definition_of(host, name));
   seen.active_since_us = unit.since_us;
   seen.command_line = unit.command_line;
   return seen;

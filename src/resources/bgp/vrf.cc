@@ -81,6 +81,7 @@ class Vrf : public Resource {
             {host(), HostLook{}},
             {host(), UnitLook{kLinksUnit}},
             {host(), FileLook{kBgpLinksPath}},
+            {host(), outdated_look(kLinksUnit)},
             {host(), FileLook{unit_path(kLinksUnit)}}};
   }
   std::vector<Need> needs() const override {
@@ -130,6 +131,7 @@ class Vrf : public Resource {
   }
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
+    if (std::vector<Step> steps; add_reload_step(change, kLinksUnit, steps)) return steps;
     Step step = make_step(change, "links", "set up the BGP VRF and its veths");
     // Stopped first: a run that is killed leaves no new script that has not run.
     step.actions = {UnitAction{kLinksUnit, UnitVerb::stop}, WriteFile{kBgpLinksPath, script_, 0644},

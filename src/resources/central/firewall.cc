@@ -65,6 +65,7 @@ class Firewall : public Resource {
     std::vector<Probe> probes{{host(), FileLook{kRulesPath}},
                               {host(), FileLook{unit_path(kFirewallUnit)}},
                               {host(), FileLook{drop_in_path(kNftablesUnit)}},
+                              {host(), outdated_look(kFirewallUnit)},
                               {host(), UnitLook{kFirewallUnit}}};
     probes.insert(probes.end(), filter_.probes.begin(), filter_.probes.end());
     return probes;
@@ -90,6 +91,7 @@ class Firewall : public Resource {
     return state;
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
+    if (std::vector<Step> steps; add_reload_step(change, kFirewallUnit, steps)) return steps;
     if (!filter_.why_not.empty()) return fail(ErrorCode::precondition, filter_.why_not);
     Step step = make_step(change, "load", "restrict access to the OVN ports");
     step.actions = {WriteFile{kRulesPath, rules_, 0644},

@@ -173,8 +173,11 @@ class Logging : public Resource {
     // The file that tells what was set goes after it is taken back, and stands before anything is set.
     if (!taken.empty()) step.actions.push_back(set_levels(daemon_, taken));
     if (change.touches(path_)) step.actions.push_back(WriteFile{path_, environment_, 0644});
-    if (change.touches(logging_path(daemon_.unit)))
-      append(step.actions, {WriteFile{logging_path(daemon_.unit), drop_in_, 0644}, DaemonReload{}});
+    if (const std::string path = logging_path(daemon_.unit); change.touches(path)) {
+      const auto* file = facts.seen<FileSeen>(host(), FileLook{path});
+      if (!file || file->content != drop_in_) step.actions.push_back(WriteFile{path, drop_in_, 0644});
+      step.actions.push_back(DaemonReload{});
+    }
     const bool differs =
         std::ranges::any_of(levels_, [&](const LogLevel& level) { return change.touches(level.place()); });
     if (differs || !taken.empty()) step.actions.push_back(set_levels(daemon_, levels_));

@@ -142,8 +142,7 @@ TEST(Logging, an_edited_or_unread_file_is_seen) {
   unit.needs_reload = true;
   bench.see("n1", UnitLook{"ovn-controller.service"}, unit);
   EXPECT_EQ(bench.verdict(kController), kPath + ": not loaded -> current\n");
-  EXPECT_EQ(bench.steps(kController),
-            "logging/n1/ovn-controller:levels\n  write " + kPath + "\n  systemctl daemon-reload\n");
+  EXPECT_EQ(bench.steps(kController), "logging/n1/ovn-controller:levels\n  systemctl daemon-reload\n");
 }
 
 TEST(Logging, a_module_that_the_daemon_does_not_have_is_put_off_with_a_name_like_it) {

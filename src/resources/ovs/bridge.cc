@@ -64,6 +64,7 @@ class Bridge : public Resource {
     probes.push_back({host(), HostLook{}});
     probes.push_back({host(), UnitLook{unit()}});
     probes.push_back({host(), FileLook{unit_path(unit())}});
+    probes.push_back({host(), outdated_look(unit())});
     return probes;
   }
 
@@ -124,6 +125,7 @@ class Bridge : public Resource {
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     std::vector<Step> steps;
+    if (add_reload_step(change, unit(), steps)) return steps;
     const std::vector<Holder> holders = holders_of_port(facts);
     Step rows = make_step(change, "rows", rows_title(change, holders));
     ovsdb::Transaction transaction = row_operations(change, facts);

@@ -111,7 +111,7 @@ class Workload : public Resource {
     return {{host(), UnitLook{unit()}},           {host(), FileLook{unit_path(unit())}},
             {host(), NamespaceLook{spec().name}}, {host(), ports_look()},
             {host(), interfaces_look()},          {host(), HostLook{}},
-            {kCluster, switch_ports_look()}};
+            {host(), outdated_look(unit())},      {kCluster, switch_ports_look()}};
   }
 
   std::optional<State> wanted() const override {
@@ -173,6 +173,7 @@ class Workload : public Resource {
     const bool inserts = connects && (!has_rows || replaces);
     if (inserts || (connects && change.touches("iface-id"))) KILN_TRY(check_connectable(facts, inserts));
     std::vector<Step> steps;
+    if (add_reload_step(change, unit(), steps)) return steps;
     if (replaces || (!spec().has_namespace() && unit_file(facts)))
       steps.push_back(unplug_step(change, facts));
     if (has_rows && !replaces && change.touches(kSocketState))

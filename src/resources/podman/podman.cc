@@ -141,11 +141,9 @@ class PodmanResource : public Resource {
 
   std::vector<Probe> probes() const override {
     // Only the northbound database knows the addresses that kiln has allocated.
-    return {{host(), podman_files_look()},
-            {host(), UnitLook{kSweepUnit}},
-            {host(), interfaces_look()},
-            {kController, ProgramLook{}},
-            {kCluster, switch_ports_look()}};
+    return {{host(), podman_files_look()},       {host(), UnitLook{kSweepUnit}},
+            {host(), outdated_look(kSweepUnit)}, {host(), interfaces_look()},
+            {kController, ProgramLook{}},        {kCluster, switch_ports_look()}};
   }
   std::vector<Need> needs() const override {
     return {{mark_id(host()), "a host is marked as managed before any other change"},
@@ -183,15 +181,17 @@ class PodmanResource : public Resource {
             std::string(current.contains(path) && current.at(path) == digest ? "current" : "differs");
     state[kPluginProgramAttribute] = std::string(program_actions(facts).empty() ? "current" : "differs");
     add_unit_seen(facts, host(), kSweepUnit, state);
-    if (const auto* unit = facts.seen<UnitSeen>(host(), UnitLook{kSweepUnit}); unit && unit->needs_reload)
-      state[unit_path(kSweepUnit)] = std::string("not loaded");
+    add_unit_load_seen(facts, host(), kSweepUnit, state);
     return state;
   }
 
   Steps steps(const Change& change, const Facts& facts, Random& /*random*/) const override {
+    std::vector<Step> steps;
+    if (add_reload_step(change, kSweepUnit, steps)) return steps;
     Step install = make_step(change, "install", "install the podman networks");
     for (const AttributeChange& attribute : change.attributes)
-      if (!attribute.to) install.actions.emplace_back(RemoveFile{attribute.path});
+      if (!attribute.to && attribute_kind(attribute.path) == AttributeKind::file)
+        install.actions.emplace_back(RemoveFile{attribute.path});
     if (auto why = why_networks_stay(facts, host(), networks_); why && !install.actions.empty())
       return hindered(Reason::not_possible, *why);
     append(install.actions, program_actions(facts));
@@ -209,7 +209,6 @@ class PodmanResource : public Resource {
       run.actions = {
           DaemonReload{}, UnitAction{kSweepUnit, UnitVerb::enable},
           UnitAction{kSweepUnit, change.verb == Verb::create ? UnitVerb::start : UnitVerb::restart}};
-    std::vector<Step> steps;
     add_step(steps, std::move(install));
     add_step(steps, std::move(run));
     return steps;

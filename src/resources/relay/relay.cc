@@ -58,7 +58,10 @@ class RelayResource : public Resource {
   }
 
   std::vector<Probe> probes() const override {
-    return {{host(), relay_unit_look()}, {host(), UnitLook{kRelayUnit}}, {host(), RelayLook{address_}}};
+    return {{host(), relay_unit_look()},
+            {host(), UnitLook{kRelayUnit}},
+            {host(), outdated_look(kRelayUnit)},
+            {host(), RelayLook{address_}}};
   }
 
   std::optional<State> wanted() const override {
@@ -88,6 +91,8 @@ class RelayResource : public Resource {
   }
 
   Steps steps(const Change& change, const Facts& facts, Random& /*random*/) const override {
+    std::vector<Step> steps;
+    if (add_reload_step(change, kRelayUnit, steps)) return steps;
     const bool starts = change.touches(kRelayUnit);
     const bool restarts = !starts && (change.touches(kRelayProcess) || change.touches(kRelaySource) ||
                                       change.touches(unit_path(kRelayUnit)));
@@ -109,7 +114,8 @@ class RelayResource : public Resource {
       step.pool = kRelayService;
       step.pool_limits.max_failed = 0;
     }
-    return only(std::move(step));
+    steps.push_back(std::move(step));
+    return steps;
   }
 
  private:

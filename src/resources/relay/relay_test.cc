@@ -1,4 +1,5 @@
 #include "resources/relay/relay.h"
+#include "resources/daemon.h"
 
 #include <algorithm>
 #include <map>
@@ -43,6 +44,7 @@ std::string remotes_of(const Bench& bench) {
 void run_relay(Bench& bench, const std::string& report) {
   const RelayUnit unit = relay_unit(context_of(bench), bench.desired.nodes.at("n3"));
   bench.see("n3", relay_unit_look(), file(unit.text));
+  bench.lack("n3", outdated_look(kRelayUnit));
   bench.see(
       "n3", UnitLook{kRelayUnit},
       running({unit.settings_argument, kRelaySourcePrefix + unrestricted_endpoints(context_of(bench))}));

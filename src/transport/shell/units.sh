@@ -5,9 +5,15 @@ change_unit() {
   case $1 in
     start | restart)
       start_unit "$1" "$2"
+      forget_old_text "$2"
       return
       ;;
-    stop) [ "$(systemctl show -p LoadState --value -- "$2")" != not-found ] || exit 10 ;;
+    stop)
+      [ "$(systemctl show -p LoadState --value -- "$2")" != not-found ] || { forget_old_text "$2"; exit 10; }
+      systemctl --quiet stop -- "$2"
+      forget_old_text "$2"
+      return
+      ;;
     # Its file may have gone in a run before.
     disable) [ -n "$(systemctl list-unit-files --no-legend -- "$2")" ] || exit 10 ;;
     # What is masked until the next boot is masked apart from that.
@@ -15,6 +21,9 @@ change_unit() {
   esac
   systemctl --quiet "$1" -- "$2"
 }
+
+# forget_old_text UNIT   removes the mark of write_file
+forget_old_text() { [ ! -e "/run/$1.outdated" ] || rm -f -- "/run/$1.outdated"; }
 
 # start_unit VERB UNIT   says why it does not start; needs start_limit.sh
 start_unit() {

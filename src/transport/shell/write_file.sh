@@ -20,6 +20,8 @@ write_file() {
     *) chmod "$2" "$n" ;;
   esac
   sync "$n"
+  # Until change_unit removes this mark, a plan knows that the unit may run with its previous text.
+  case $f in /etc/systemd/system/kiln-*.service) : >"/run/${f##*/}.outdated" ;; esac
   mv -fT -- "$n" "$f"
 }
 
