@@ -247,8 +247,15 @@ class RpcClient : public Client {
 
   Result<std::vector<OperationResult>> run(const std::string& database, const Transaction& transaction,
                                            const Deadline& deadline) {
-    KILN_TRY_ASSIGN(const Message answer, call("transact", notation(database, transaction), deadline));
-    return answer.read_results(transaction);
+    // RAFT syncs every commit. A host's own database does so only on request, and a power cut would undo it.
+    const bool asks_for_sync =
+        database == "Open_vSwitch" && !std::ranges::all_of(transaction, [](const Operation& one) {
+          return std::holds_alternative<Select>(one);
+        });
+    std::string request = notation(database, transaction);
+    if (asks_for_sync) request.insert(request.size() - 1, R"(,{"op":"commit","durable":true})");
+    KILN_TRY_ASSIGN(const Message answer, call("transact", request, deadline));
+    return answer.read_results(transaction, asks_for_sync ? 1 : 0);
   }
 
   Rpc rpc_;

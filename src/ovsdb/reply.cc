@@ -374,7 +374,8 @@ Result<Snapshot> Message::read_monitor() const {
   return Snapshot{std::move(tables), ""};
 }
 
-Result<std::vector<OperationResult>> Message::read_results(const Transaction& transaction) const {
+Result<std::vector<OperationResult>> Message::read_results(const Transaction& transaction,
+                                                           std::size_t added) const {
   dom::array answers;
   if (!get(document_->root.at_key("result"), answers)) return expected("a list of results");
   // RFC 7047, 4.1.3: an operation that was not tried is null, and somewhere there is an error.
@@ -387,13 +388,14 @@ Result<std::vector<OperationResult>> Message::read_results(const Transaction& tr
     }
     ++index;
   }
-  if (index != transaction.size()) return expected("a result for each operation");
+  if (index != transaction.size() + added) return expected("a result for each operation");
   std::vector<OperationResult> results;
   results.reserve(index);
   for (const dom::element answer : answers) {
     KILN_TRY_ASSIGN(OperationResult result, read_result(answer));
     results.push_back(std::move(result));
   }
+  results.resize(transaction.size());
   return results;
 }
 

@@ -42,8 +42,10 @@ class Message {
   Result<Updates> read_first_updates() const;
   /// The `params` of an update3 notification (ovsdb-server(7), 4.1.16).
   Result<Updates> read_update3() const;
-  /// transact: one for each operation, or the first error, told by the operation's index and table.
-  Result<std::vector<OperationResult>> read_results(const Transaction& transaction) const;
+  /// transact: one for each operation, or the first error, told by the operation's index and table. `added`
+  /// operations followed the transaction, and their results are left out.
+  Result<std::vector<OperationResult>> read_results(const Transaction& transaction,
+                                                    std::size_t added = 0) const;
   /// get_schema: a database-schema (RFC 7047, 3.2).
   Result<Schema> read_schema() const;
   /// lock: whether it was granted.
