@@ -53,9 +53,11 @@ std::vector<Answers> read_answers(const std::vector<std::string>& lines) {
   for (const std::string& line : lines) {
     if (!line.starts_with("answers\t")) continue;
     std::vector<std::string> fields = split(line, '\t');
-    fields.resize(4);
-    all.push_back(
-        {.is_known = true, .count = number_in<int>(fields[1]).value_or(0), .dropping_flow = fields[3]});
+    fields.resize(5);
+    all.push_back({.is_known = true,
+                   .count = number_in<int>(fields[1]).value_or(0),
+                   .dropping_flow = fields[3],
+                   .is_diverted = !fields[4].empty()});
     for (const std::string& digits : split(fields[2], ',')) all.back().macs.insert(mac_from_digits(digits));
   }
   return all;

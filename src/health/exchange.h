@@ -40,6 +40,7 @@ struct Answers {
   int count = 0;  ///< for the copies of the best round
   std::set<Mac> macs = {};
   std::string dropping_flow = {};  ///< of an unanswered request: "" if no flow drops it, "?" if not traced
+  bool is_diverted = false;        ///< answers came to the host, but did not enter the bridge
 
   bool is_lost() const { return is_known && count == 0; }
 };

@@ -8,7 +8,9 @@
 # answered. With 0 copies, it is sent once and needs no answer. Requests for any link go to a physical network, and are
 # paced: a switch with ARP inspection disables a port at 15 packets a second. Prints a line for each request, with tabs:
 #
-#   answers  MOST-IN-ONE-ROUND  MAC,…  FLOW-THAT-DROPS-IT (`?` if it was not traced)
+#   answers  MOST-IN-ONE-ROUND  MAC,…  FLOW-THAT-DROPS-IT (`?` if it was not traced)  `diverted`
+#
+# An answer from a physical network counts only if it has entered BRIDGE. Otherwise the request is `diverted`.
 use strict;
 use warnings;
 use Socket;
@@ -77,6 +79,7 @@ sub collect {
     for my $request (map { @{$by_link->{$_} // []} } $index, '*') {
       my ($mac) = $text =~ $request->{pattern} or next;
       $request->{macs}{$mac} = 1;
+      $request->{senders}{substr $text, 12, 12} = 1;
       # One frame may pass several links, such as a bond and its member.
       my $count = ++$request->{counts}{$index};
       next if $count <= $request->{most};
@@ -102,6 +105,38 @@ sub dropping_flow {
   return $is_dropped ? $flow : '';
 }
 
+# The senders that a bridge has learned during this run, as "VLAN MAC". A cached flow delays the refresh of an entry.
+sub recent_senders {
+  my ($bridge) = @_;
+  my @lines = qx(ovs-appctl -T 5 fdb/show $bridge);
+  die "cannot read the MAC table of $bridge\n" if $?;
+  my @entries = map { [split] } @lines[1 .. $#lines];
+  return {map { ("$_->[1] " . $_->[2] =~ tr/://dr => 1) } grep { $_->[3] eq 'static' || $_->[3] <= time - $^T + 12 } @entries};
+}
+
+sub learns_all_senders {
+  my ($bridge) = @_;
+  my @flows = qx(ovs-ofctl -t 5 -O OpenFlow14,OpenFlow15 --no-stats dump-flows $bridge);
+  return @flows == 1 && $flows[0] =~ /actions=NORMAL$/ && qx(ovs-vsctl -t 5 get Bridge $bridge flood_vlans) eq "[]\n";
+}
+
+# A capture also sees the frames that a VLAN link or an ingress filter of the host then keeps from Open vSwitch.
+sub discard_diverted {
+  my @open = grep { $_->{link} eq '*' && $_->{copies} && $_->{most} } @_;
+  for my $pause (0, 0.3, 1) {
+    return if !@open;
+    select undef, undef, undef, $pause;
+    my %learned;
+    @open = grep {
+      my $vlan = $_->{frame} =~ /^.{24}8100.(...)/ ? hex $1 : 0;
+      my $known = $learned{$_->{bridge}} //= recent_senders($_->{bridge});
+      !grep { $known->{"$vlan $_"} } keys %{$_->{senders}};
+    } @open;
+  }
+  my %learns;
+  @$_{qw(most macs diverted)} = (0, {}, 'diverted') for grep { $learns{$_->{bridge}} //= learns_all_senders($_->{bridge}) } @open;
+}
+
 my %index_of = ('*' => '*', map { /^(\d+): ([^:@]+)/ ? ($2 => $1) : () } qx(ip -o link));
 my (@requests, %by_link);
 for (@ARGV) {
@@ -123,8 +158,9 @@ for (1 .. ROUNDS) {
   }
   @open = grep { $_->{most} < $_->{copies} } @open or last;
 }
+discard_diverted(@requests);
 my $traces = 0;
 for my $request (@requests) {
   my $flow = $request->{most} || !$request->{copies} || $request->{action} ne 'table' ? '' : $traces++ < MOST_TRACES ? dropping_flow($request) : '?';
-  print join("\t", 'answers', $request->{most}, join(',', sort keys %{$request->{macs}}), $flow), "\n";
+  print join("\t", 'answers', $request->{most}, join(',', sort keys %{$request->{macs}}), $flow, $request->{diverted} // ()), "\n";
 }

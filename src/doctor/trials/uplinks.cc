@@ -231,10 +231,14 @@ class UplinkTrial {
     std::map<std::string, std::vector<const HopProbe*>> by_symptom;
     std::vector<HostName> answered;
     std::set<Mac> macs;
+    bool is_diverted = false;
     for (const HopProbe& probe : senders) {
       if (!probe.small->is_known) continue;
       macs.insert(probe.small->macs.begin(), probe.small->macs.end());
-      if (probe.small->count == 0)
+      is_diverted = is_diverted || probe.small->is_diverted;
+      if (probe.small->is_diverted)
+        by_symptom["answers, but Open vSwitch does not get the answers to probes"].push_back(&probe);
+      else if (probe.small->count == 0)
         by_symptom[ip.v6 ? "does not answer neighbour solicitations" : "does not answer ARP probes"]
             .push_back(&probe);
       else if (probe.small->count < kUplinkCopies)
@@ -252,7 +256,7 @@ class UplinkTrial {
       macs = as_router->macs;
     }
     // Without an answer to anyone, and without a request in a router's name, it may just ignore probes.
-    const Health worst = as_router == nullptr && macs.empty() ? Health::warn : Health::fail;
+    const Health worst = as_router == nullptr && macs.empty() && !is_diverted ? Health::warn : Health::fail;
     for (const auto& [symptom, probes] : by_symptom)
       report_loss(segment, hop + ' ' + symptom, probes, answered, worst);
     if (macs.size() > 1)
@@ -275,17 +279,18 @@ class UplinkTrial {
     for (const HopProbe* probe : probes) hosts.push_back(probe->at.host);
     const bool is_active = std::ranges::any_of(probes, &HopProbe::is_active);
     const HopProbe& first = *probes.front();
-    found_.add(is_active && first.small->is_lost() ? worst : Health::warn, segment.text(),
-               symptom + " from " + (is_active ? "" : "the standby gateway ") + hosts_in_short(hosts) +
-                   (answered.empty() ? "" : ", but it answers " + hosts_in_short(answered)) +
-                   input_.possible_causes({{first.at.host, obstacles_look({"bridge=" + first.at.bridge})}}),
-               first.small->count == kUplinkCopies && answered.empty() && !segment.router_ports.empty()
-                   ? "raise the MTU on the way to that router, or lower `mtu` of "
-                     "the uplink (`gateway-mtu` for the provider)"
-               : answered.empty()
-                   ? "check that router, and the VLAN and MTU of the switch ports on the way to it"
-                   : "check the VLAN and MTU of the switch port that " + first.at.bridge + " on " +
-                         first.at.host + " is connected to");
+    found_.add(
+        is_active && first.small->is_lost() ? worst : Health::warn, segment.text(),
+        symptom + " from " + (is_active ? "" : "the standby gateway ") + hosts_in_short(hosts) +
+            (answered.empty() ? "" : ", but it answers " + hosts_in_short(answered)) +
+            input_.possible_causes({{first.at.host, obstacles_look({"bridge=" + first.at.bridge})}}),
+        first.small->is_diverted ? "remove the VLAN link or ingress filter on that host that takes the frames"
+        : first.small->count == kUplinkCopies && answered.empty() && !segment.router_ports.empty()
+            ? "raise the MTU on the way to that router, or lower `mtu` of "
+              "the uplink (`gateway-mtu` for the provider)"
+        : answered.empty() ? "check that router, and the VLAN and MTU of the switch ports on the way to it"
+                           : "check the VLAN and MTU of the switch port that " + first.at.bridge + " on " +
+                                 first.at.host + " is connected to");
   }
 
   void judge_own_address(const Segment& segment, const Ip& ip, const Answers& answers) {
