@@ -27,6 +27,9 @@
 #include "resources/central/trace.h"
 #include "resources/host/mark.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/bridge_unit.h"
+#include "resources/ovs/rows.h"
+#include "resources/paths.h"
 #include "resources/relay/relay.h"
 #include "resources/resources.h"
 #include "survey/status_parts.h"
@@ -330,6 +333,13 @@ void judge_deployment(const Patient& patient, Examination& found) {
 
 void judge_hosts(const Patient& patient, Examination& found) {
   for (const auto& [host, why] : silent_nodes(patient.desired(), patient.facts())) found.unknown(host, why);
+  for (const NodeSpec* node : patient.desired().nodes_in_file_order())
+    for (const auto& [name, bridge] : node->bridges)
+      if (resources::exposes_host(patient.context, node->name, bridge))
+        found.notes.push_back(fmt::format(
+            "{0} can be reached through {1}, although that bridge has no `address`; to end that, run `sysctl "
+            "net/ipv6/conf/{1}/disable_ipv6=1; rm {2}` on {0}, and then `kiln apply`",
+            node->name, name, resources::unit_path(resources::bridge_unit(name))));
   found.passed = count_of(patient.desired().nodes.size(), "host is reachable", "hosts are reachable");
 }
 

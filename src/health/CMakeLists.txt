@@ -1,6 +1,6 @@
 kiln_layer(health RANK 6
   SOURCES beside.cc chassis_doubts.cc down_ports.cc exchange.cc gateway_state.cc
-    host_checks.cc in_the_way.cc live_network.cc live_vips.cc
+    host_checks.cc link_checks.cc in_the_way.cc live_network.cc live_vips.cc
     network_findings.cc networks.cc opens.cc probes.cc rejected_flows.cc rejected_rows.cc schema_limits.cc
     service_warnings.cc tunnel_summary.cc unbound_gateways.cc works.cc works_keys.cc works_links.cc
     works_listeners.cc works_provider.cc works_refusals.cc works_sequence.cc works_tunnels.cc

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "base/version.h"
 #include "catalog/catalog.h"
+#include "health/link_checks.h"
 #include "health/networks.h"
 #include "health/works.h"
 #include "health/works_parts.h"
@@ -21,7 +22,7 @@
 #include "resources/host/mark.h"
 #include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
-#include "resources/ovs/bridge_ports.h"
+#include "resources/ovs/bridge_unit.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
 #include "resources/ovs/unwanted_chassis.h"
@@ -38,129 +39,6 @@ using namespace resources;
 namespace {
 
 constexpr const char* kMicroOvnUnit = "snap.microovn.daemon.service";
-
-/// The row that refers to `of` in this column; null for none.
-const std::pair<const Uuid, ovsdb::Row>* holder_of(const Uuid& of, const RowsSeen& rows,
-                                                   const std::string& name) {
-  for (const auto& row : rows.rows()) {
-    const std::vector<Uuid> its = column(row.second, name).as_uuids();
-    if (std::ranges::find(its, of) != its.end()) return &row;
-  }
-  return nullptr;
-}
-
-/// Where Open vSwitch has an interface: null for nowhere.
-struct SwitchPlace {
-  const ovsdb::Row* port = nullptr;  ///< of the interface's name, or a bond
-  const ovsdb::Row* bridge = nullptr;
-};
-
-SwitchPlace place_in_switch(const Facts& facts, const NodeSpec& node, const std::string& interface) {
-  const auto* interfaces = facts.seen<RowsSeen>(node.name, interfaces_look());
-  const auto* ports = facts.seen<RowsSeen>(node.name, ports_look());
-  const auto* bridges = facts.seen<RowsSeen>(node.name, bridges_look());
-  if (!interfaces || !ports || !bridges) return {};
-  const auto found = interfaces->names().find(interface);
-  if (found == interfaces->names().end()) return {};
-  const auto* port = holder_of(found->second, *ports, "interfaces");
-  const auto* bridge = port ? holder_of(port->first, *bridges, "ports") : nullptr;
-  return bridge ? SwitchPlace{&port->second, &bridge->second} : SwitchPlace{};
-}
-
-/// Whose port a link is: of a bridge, bond or VRF of the kernel, of a bond of Open vSwitch, or of a bridge of
-/// it that is none of the file's and none of kiln's; "" for nobody's.
-std::string owner_of(const Context& context, const NodeSpec& node, const LinkSeen& link) {
-  if (link.master != "ovs-system" && !link.master.empty()) return link.master;
-  const auto [port, bridge] = place_in_switch(context.facts, node, link.name);
-  if (!bridge) return "";
-  // An interface has one row: as long as a bond has it no other port can, not even one of the same bridge.
-  if (text_in(*port, "name") != link.name && !is_of(*port, context.desired.cluster.name))
-    return text_in(*port, "name");
-  const bool ours =
-      node.bridges.contains(text_in(*bridge, "name")) || is_of(*bridge, context.desired.cluster.name);
-  return ours ? "" : text_in(*bridge, "name");
-}
-
-/// The name of the link that has kiln's end of the SSH connection, if the port is below it and would be taken
-/// away from it: "" if not.
-std::string carrier_over(const Context& context, const NodeSpec& node, const BridgeSpec& bridge,
-                         const std::string& port, const HostSeen& host) {
-  const LinkSeen* carrier = host.ssh_address.empty() ? nullptr : host.link_of(host.ssh_address);
-  if (!carrier) return {};
-  if (host.links_below(host.ssh_address).contains(port)) return carrier->name;
-  const ovsdb::Row* row = place_in_switch(context.facts, node, port).bridge;
-  return row && text_in(*row, "name") == carrier->name && carrier->name != bridge.name ? carrier->name : "";
-}
-
-/// Links that carry nothing and are nobody's port.
-std::string candidates(const Context& context, const NodeSpec& node, const HostSeen& host) {
-  const std::set<std::string> carriers = host.links_below(host.ssh_address);
-  std::string names;
-  for (const LinkSeen& link : host.links) {
-    const bool has_ports = std::ranges::find(host.links, link.name, &LinkSeen::master) != host.links.end();
-    if (link.name != "lo" && link.addresses.empty() && link.master.empty() && !has_ports &&
-        !carriers.contains(link.name) && !place_in_switch(context.facts, node, link.name).bridge &&
-        std::ranges::none_of(node.bridges,
-                             [&](const auto& named) {
-                               return std::ranges::count(named.second.interfaces(), link.name) > 0;
-                             }) &&
-        !link.name.starts_with("ovs-") && !link.name.starts_with("br-"))
-      names += (names.empty() ? "" : ", ") + link.name;
-  }
-  return names;
-}
-
-void warn_of_lost_addresses(const NodeSpec& node, const BridgeSpec& bridge, const std::string& port,
-                            const Facts& facts, Diags& diags) {
-  const std::vector<std::string> lost = addresses_lost_by(facts, node.name, port);
-  if (lost.empty()) return;
-  diags
-      .warning("interface-in-use", bridge.places.at(bridge.interfaces_key()),
-               '`' + port + "` on " + node.name + " has " + join(lost, " and ") +
-                   ", which will stop working when the interface becomes a port of `" + bridge.name + '`')
-      .help = "remove the address from `" + port +
-              "` in the host's network configuration; to keep it, make it the bridge's `address`";
-}
-
-void check_bridge_port(const NodeSpec& node, const BridgeSpec& bridge, const std::string& port,
-                       const HostSeen& host, const Context& context, Diags& diags) {
-  const std::string where =
-      bridge.of_bgp ? "a BGP bridge" : "[nodes." + node.name + ".bridges." + bridge.name + "]";
-  const std::string names = candidates(context, node, host);
-  const std::string help = names.empty() ? node.name + " has no other unused interface"
-                                         : "unused interfaces on " + node.name + ": " + names;
-  const Span& place = bridge.places.at(bridge.interfaces_key());
-  const LinkSeen* link = host.find_link(port);
-  // A bond exists to survive the loss of a member. One that it has already is therefore no mistake.
-  if (!link && bridge.has_bond() && place_in_switch(context.facts, node, port).bridge) return;
-  if (!link) {
-    diags.error("missing-interface", place, node.name + " has no interface `" + port + '`').help = help;
-    return;
-  }
-  if (const std::string carrier = carrier_over(context, node, bridge, port, host); !carrier.empty()) {
-    Diag& diag = diags.error("interface-carries-ssh", place,
-                             '`' + port + "` carries kiln's SSH connection to " + node.name + " (" +
-                                 host.ssh_address + (carrier == port ? "" : " on `" + carrier + '`') +
-                                 "), so it cannot become a port of " + where);
-    diag.notes.push_back({"the host would become unreachable", {}});
-    diag.help = help;
-    return;
-  }
-  if (const std::string use = bridge.of_bgp ? use_of_link(context.facts, node, *link) : ""; !use.empty()) {
-    diags
-        .error("interface-in-use", place,
-               '`' + port + "` on " + node.name + " has " + use +
-                   ", which would stop working if BGP used the interface")
-        .help = help;
-    return;
-  }
-  const std::string owner = owner_of(context, node, *link);
-  if (owner.empty()) return warn_of_lost_addresses(node, bridge, port, context.facts, diags);
-  Diag& diag = diags.error("interface-in-use", place,
-                           '`' + port + "` on " + node.name + " is already a port of `" + owner +
-                               "`, so it cannot become a port of " + where);
-  diag.help = "remove it from `" + owner + "` if nothing needs it there; " + help;
-}
 
 bool is_address_of_a_bridge(const NodeSpec& node, const std::string& ip) {
   return std::ranges::any_of(node.bridges, [&](const auto& named) {
@@ -205,7 +83,8 @@ void check_kernel_datapath(const NodeSpec& node, bool chassis, const HostSeen& h
 void check_encap_stays(const NodeSpec& node, const std::string& ip, const LinkSeen& link,
                        const Context& context, Diags& diags) {
   const std::string given = address_in_unit(context.facts, node.name, link.name);
-  const bool goes = unwanted_bridges(context, node).contains(link.name);
+  const bool goes = unwanted_bridges(context, node).contains(link.name) &&
+                    !outlives_configuration(context, node, link.name);
   if (!goes && given.substr(0, given.find('/')) != ip) return;
   diags
       .error("address-not-on-node", node.places.at(node.encap_key()),
@@ -514,6 +393,7 @@ void check_against_hosts(const RunInput& desired, const Facts& facts, Diags& dia
   check_renamed(context, diags);
   check_bgp_hosts(context, diags);
   check_networks(context, diags);
+  check_planned_vlans(context, diags);
   check_listen_address(context, diags);
   if (std::string why = why_not_this_tls(context); !why.empty())
     diags.error("bad-value", desired.central.places.at("tls.min-version"), std::move(why)).help =
@@ -526,9 +406,7 @@ void check_against_hosts(const RunInput& desired, const Facts& facts, Diags& dia
     const auto* host = facts.seen<HostSeen>(node->name, HostLook{});
     if (!host && placement.has(node->name, "central")) check_moved(*node, facts, diags);
     if (!host || check_owner(*node, desired, facts, diags)) continue;
-    for (const auto& [name, bridge] : node->bridges)
-      for (const std::string& port : bridge.interfaces())
-        check_bridge_port(*node, bridge, port, *host, context, diags);
+    check_bridge_ports(context, *node, diags);
     const bool chassis = placement.has(node->name, "chassis");
     if (placement.has(node->name, "switch")) check_kernel_datapath(*node, chassis, *host, diags);
     if (node->auto_services || node->has("chassis")) check_encaps(*node, *host, context, diags);

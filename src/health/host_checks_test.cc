@@ -199,6 +199,45 @@ TEST(HostChecks, an_address_on_a_future_port_is_a_warning) {
       "interface-in-use 8: `eth2` on n1 has 10.7.0.11/24, which will stop working"))
       << problems(bench);
   bench.see_rows("n1", Database::open_vswitch, "Interface", {{row(1), {{"name", "eth2"}}}});
+  bench.see_rows("n1", Database::open_vswitch, "Port",
+                 {{row(2), {{"name", "eth2"}, {"interfaces", row(1)}}}});
+  bench.see_rows("n1", Database::open_vswitch, "Bridge",
+                 {{row(3), {{"name", "br-phys"}, {"ports", row(2)}}}});
+  EXPECT_EQ(problems(bench), "");
+}
+
+TEST(HostChecks, a_local_node_keeps_its_address_and_its_tunnel_endpoint) {
+  Bench bench = fine();
+  HostSeen host = host_of(bench);
+  host.ssh_address.clear();
+  host.links[3].addresses = {"10.7.0.11/24"};
+  bench.see("n1", HostLook{}, host);
+  NodeSpec& node = bench.desired.nodes["n1"];
+  node.encap.ip = "10.7.0.11";
+  EXPECT_TRUE(problems(bench).starts_with(
+      "interface-in-use 8: `eth2` carries the tunnel endpoint of n1 (10.7.0.11)"));
+  EXPECT_TRUE(diags_of(bench).has_errors());
+  node.bridges["br-phys"].address = "10.7.0.11/24";
+  EXPECT_FALSE(diags_of(bench).has_errors()) << "the bridge takes it over";
+  node.bridges["br-phys"].port = "eth0";
+  EXPECT_TRUE(
+      problems(bench).starts_with("interface-in-use 8: `eth0` carries the address of n1 (192.0.2.11)"));
+  EXPECT_TRUE(diags_of(bench).has_errors());
+}
+
+TEST(HostChecks, a_trunk_and_a_linux_bridge_can_be_shared_with_ssh) {
+  Bench bench = fine();
+  HostSeen host = host_of(bench);
+  std::swap(host.links[1].addresses, host.links[2].addresses);
+  host.links[2].kind = LinkKind::vlan;
+  host.links[2].lower = "eth2";
+  bench.see("n1", HostLook{}, host);
+  EXPECT_EQ(problems(bench), "");
+  host = host_of(fine());
+  host.links[1].kind = LinkKind::bridge;
+  host.links[2].master = "eth0";
+  bench.see("n1", HostLook{}, host);
+  bench.desired.nodes["n1"].bridges["br-phys"].port = "eth0";
   EXPECT_EQ(problems(bench), "");
 }
 

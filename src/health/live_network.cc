@@ -14,6 +14,7 @@
 #include "base/uuid.h"
 #include "base/visible_text.h"
 #include "catalog/catalog.h"
+#include "health/link_checks.h"
 #include "health/works.h"
 #include "model/database.h"
 #include "model/fact.h"
@@ -88,6 +89,7 @@ network::Environment read_environment(const Context& context) {
     chassis.is_excused =
         !is_node || node.drained() || host == nullptr || context.options.scope.excludes(name);
     if (host != nullptr && chassis.hostname.empty()) chassis.hostname = host->hostname;
+    chassis.diverted = diverted_vlans(context, node, false);
     if (auto physnets = physnets_of_node(context, node)) chassis.physnets = std::move(physnets);
   }
   if (const Bindings& bindings = live_bindings(context)) view.bindings = &*bindings;

@@ -2,6 +2,7 @@
 #include <set>
 #include <tuple>
 
+#include "health/link_checks.h"
 #include "health/live_network.h"
 #include "health/network_parts.h"
 #include "health/networks.h"
@@ -141,6 +142,12 @@ network::Environment planned_environment(const resources::Context& context) {
     for (const std::string& node : nodes)
       if (const auto chassis = planned.chassis.find(node); chassis != planned.chassis.end())
         if (auto& mapped = chassis->second.physnets) mapped->insert(physnet);
+  // check_planned_vlans() reports the VLANs that only the configured bridges will miss.
+  for (const NodeSpec* node : context.nodes_with("chassis"))
+    if (const auto chassis = planned.chassis.find(node->name); chassis != planned.chassis.end()) {
+      const DivertedVlans later = diverted_vlans(context, *node, true);
+      std::erase_if(chassis->second.diverted, [&](const auto& one) { return !later.contains(one.first); });
+    }
   return planned;
 }
 

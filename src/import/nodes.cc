@@ -12,7 +12,9 @@
 #include "resources/host/logging.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/bridge_ports.h"
+#include "resources/ovs/bridge_unit.h"
 #include "resources/ovs/chassis_options.h"
+#include "resources/ovs/host_links.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/shared_list.h"
 #include "resources/paths.h"
@@ -223,12 +225,11 @@ class Host {
         continue;
       if (column(port, "interfaces").as_uuids().size() > 1)
         bridge.bond = resources::read_bond(facts_, host_, port);
-      else
+      else if (bridge.port = resources::HostLinks(facts_, host_).joined_by(name); bridge.port.empty())
         bridge.port = name;
     }
     if (const auto mtu = resources::managed_mtu(facts_, host_, bridge.name); mtu > 0) bridge.mtu = mtu;
-    const FileLook unit{resources::unit_path(resources::bridge_unit(bridge.name))};
-    bridge.address = between(content_of(facts_, host_, unit), "address replace ", " \n");
+    bridge.address = resources::address_in_unit(facts_, host_, bridge.name);
   }
 
   /// In a deployment that kiln manages already, only kiln's own mappings are imported.

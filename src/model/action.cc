@@ -69,6 +69,11 @@ std::string describe(const Action& action) {
     std::string operator()(const ArmGuard& act) const {
       return "arm a guard that rolls this step back after " + std::to_string(act.within_s) + " s";
     }
+    std::string operator()(const GuardRows& act) const {
+      return "save the rows of " + join(act.bridges, " and ") + " for the rollback";
+    }
+    std::string operator()(const AwaitSwitch&) const { return "wait for Open vSwitch"; }
+    std::string operator()(const RemoveLink& act) const { return "delete the link " + act.link; }
     std::string operator()(const DisarmGuard&) const {
       return "cancel the rollback timer over a new connection";
     }

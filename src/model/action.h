@@ -301,10 +301,36 @@ struct ArmGuard {
            "the unit whose active and enabled states are restored; it is restarted with the restored files"},
           it.unit);
     visit({"files"}, it.files);
-    visit({"links", "the links whose addresses are restored"}, it.links);
+    visit({"links", "the links whose addresses, routes, MTU and state are restored"}, it.links);
     visit({"within_s"}, it.within_s);
   }
   bool operator==(const ArmGuard&) const = default;
+};
+/// Follows ArmGuard. The guard then also restores these rows of Open vSwitch, or deletes those that are new.
+struct GuardRows {
+  static constexpr const char* kType = "guard-rows";
+  std::vector<std::string> bridges;
+  std::vector<std::string> ports;
+  std::vector<std::string> keys;
+  static void fields(auto& visit, auto& it) {
+    visit({"bridges"}, it.bridges);
+    visit({"ports", "the ports that are restored, with their interfaces"}, it.ports);
+    visit({"keys", "the keys in external_ids of Open_vSwitch that are restored"}, it.keys);
+  }
+  bool operator==(const GuardRows&) const = default;
+};
+/// Waits until ovs-vswitchd forwards by the current rows.
+struct AwaitSwitch {
+  static constexpr const char* kType = "await-switch";
+  static void fields(auto& /*visit*/, auto& /*it*/) {}
+  bool operator==(const AwaitSwitch&) const = default;
+};
+/// Deletes a veth pair that kiln has created, unless it is gone.
+struct RemoveLink {
+  static constexpr const char* kType = "remove-link";
+  std::string link;
+  static void fields(auto& visit, auto& it) { visit({"link"}, it.link); }
+  bool operator==(const RemoveLink&) const = default;
 };
 /// Over a new connection, which proves that the host takes one. It fails where the guard has been quicker.
 struct DisarmGuard {
@@ -528,13 +554,14 @@ struct AnnounceMacs {
   bool operator==(const AnnounceMacs&) const = default;
 };
 
-using Action = LargeVariant<std::variant<
-    WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority, WriteTrust,
-    IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl, LeaveDatabase, RetireDatabase,
-    KickMember, RemoveCertificate, RecreateDatabase, HandOver, Reboot, AdoptDatabase, RemoveKept,
-    RemoveAddress, ConvertDatabase, CopyFile, IndexPackages, ArmGuard, DisarmGuard, RollBack, RenewAuthority,
-    SetMode, LinkCertificate, LoadPolicy, ConfigureBgp, ReleaseBgp, SetSystemUser, WriteSecret,
-    RemoveProviderFiles, LinkFile, SetIncusOption, RestartClient, StopChassis, AnnounceMacs>>;
+using Action = LargeVariant<
+    std::variant<WriteFile, RemoveFile, UnitAction, DaemonReload, InstallPackages, CreateAuthority,
+                 WriteTrust, IssueCertificate, CreateDatabase, JoinDatabase, Transact, Appctl, LeaveDatabase,
+                 RetireDatabase, KickMember, RemoveCertificate, RecreateDatabase, HandOver, Reboot,
+                 AdoptDatabase, RemoveKept, RemoveAddress, ConvertDatabase, CopyFile, IndexPackages, ArmGuard,
+                 DisarmGuard, RollBack, RenewAuthority, SetMode, LinkCertificate, LoadPolicy, ConfigureBgp,
+                 ReleaseBgp, SetSystemUser, WriteSecret, RemoveProviderFiles, LinkFile, SetIncusOption,
+                 RestartClient, StopChassis, AnnounceMacs, GuardRows, AwaitSwitch, RemoveLink>>;
 
 /// One line without secrets: "write /etc/kiln/ovn.env", "restart ovn-northd.service".
 std::string describe(const Action& action);

@@ -40,12 +40,14 @@ void describe(Visitor& visit, BridgeSpec& bridge) {
          .example = "\"system\""},
         bridge.datapath);
   visit({.name = "port",
-         .doc = "Host interface that kiln adds to the bridge as a port and brings up.",
+         .doc = "Host interface that kiln adds to the bridge as a port and brings up. A Linux bridge with an "
+                "address is joined with a veth pair.",
          .format = Format::link_name,
          .example = "\"eth1\""},
         bridge.port);
   visit({.name = "address",
-         .doc = "Address on the bridge itself, such as the node's tunnel endpoint.",
+         .doc = "Address on the bridge itself, such as the node's tunnel endpoint. Without it, a new bridge "
+                "gives the host no presence on its network.",
          .format = Format::interface,
          .example = "\"10.0.1.11/24\"",
          .own = true},

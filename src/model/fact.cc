@@ -19,22 +19,6 @@ const LinkSeen* HostSeen::link_of(const std::string& address) const {
   return nullptr;
 }
 
-std::set<std::string> HostSeen::links_below(const std::string& address) const {
-  std::set<std::string> below;
-  std::vector<std::string> next;
-  if (const LinkSeen* top = link_of(address)) next.push_back(top->name);
-  while (!next.empty()) {
-    const std::string name = std::move(next.back());
-    next.pop_back();
-    if (!below.insert(name).second) continue;
-    for (const LinkSeen& link : links) {
-      if (link.master == name) next.push_back(link.name);
-      if (link.name == name && !link.lower.empty()) next.push_back(link.lower);
-    }
-  }
-  return below;
-}
-
 const RaftServerSeen* RaftSeen::listed(const RaftSeen& server) const {
   const auto found = std::ranges::find_if(servers, [&](const RaftServerSeen& one) {
     return one.address == server.address && server.server_id.starts_with(one.server_id);

@@ -43,6 +43,7 @@ struct PackageSeen {
   std::string version;
   bool operator==(const PackageSeen&) const = default;
 };
+enum class LinkKind : std::uint8_t { other, bridge, bond, vlan };  ///< of the kernel, not of Open vSwitch
 struct LinkSeen {
   std::string name;
   std::string mac;
@@ -54,6 +55,8 @@ struct LinkSeen {
                          ///< it is here
   bool carrier = true;   ///< false: it is up, and what is at its other end is not
   bool promiscuous = false;  ///< the userspace datapath sets this on each link that it has open
+  LinkKind kind = LinkKind::other;
+  int vlan = 0;  ///< the id of an 802.1Q link
   bool operator==(const LinkSeen&) const = default;
 };
 struct HostSeen {
@@ -78,9 +81,6 @@ struct HostSeen {
   const LinkSeen* find_link(const std::string& name) const;
   /// The link that holds the address, or null.
   const LinkSeen* link_of(const std::string& address) const;
-  /// Names of the links that a packet to the address passes: its own, its ports (of a bridge or bond), what
-  /// it stands on, and so on; empty if the host does not have the address.
-  std::set<std::string> links_below(const std::string& address) const;
 };
 struct CardSeen {
   std::string pci_address;  ///< of the port that leads to the host which the card is in

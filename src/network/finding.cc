@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "network/ports.h"
 
 namespace kiln::network {
 
@@ -53,6 +54,11 @@ RowFinding& Report::warning(std::string slug, const Row& row, std::string key, s
   RowFinding& finding = error(std::move(slug), row, std::move(key), std::move(message));
   finding.severity = Health::warn;
   return finding;
+}
+
+std::string Chassis::diverting_link(const Row& localnet) const {
+  const auto found = diverted.find({physnet_of(localnet), vlan_of(localnet)});
+  return found == diverted.end() ? "" : found->second;
 }
 
 RowFinding& Report::problem(std::string slug, const Row& row, std::string key, const std::string& what,

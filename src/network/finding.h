@@ -55,6 +55,11 @@ struct Chassis {
   bool is_registered = false;                          ///< the southbound database is known to have it
   bool is_excused = false;  ///< a node that is in maintenance, leaving, paused or unreachable
   bool exists = true;       ///< false for a node that runs no chassis
+  /// By physnet and VLAN id: the host's VLAN link that receives those frames instead of Open vSwitch.
+  std::map<std::pair<std::string, int>, std::string> diverted = {};
+
+  /// That link for a localnet port, or "".
+  std::string diverting_link(const Row& localnet) const;
 };
 
 /// What the rules know besides northbound rows.

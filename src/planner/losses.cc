@@ -11,6 +11,7 @@
 #include "base/address.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "health/link_checks.h"
 #include "health/live_network.h"
 #include "model/certified.h"
 #include "network/losses/losses.h"
@@ -23,6 +24,7 @@
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/shared_list.h"
+#include "resources/ovs/unwanted_bridge.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/ovs/unwanted_workload.h"
 #include "resources/provider/object_name.h"
@@ -132,12 +134,15 @@ std::set<std::string> physnets_in(const std::optional<AttributeValue>& value) {
 }
 
 /// The chassis after the plan's changes. A node in maintenance is no standby.
-network::Environment chassis_after(network::Environment chassis, const Plan& plan, const Desired& desired,
-                                   const network::Usage& usage) {
+network::Environment chassis_after(network::Environment chassis, const Plan& plan,
+                                   const resources::Context& context, const network::Usage& usage) {
+  const Desired& desired = context.desired;
   for (const Change& change : plan.changes) {
     const auto own = chassis.chassis.find(change.host);
     if (change.verb == Verb::defer || own == chassis.chassis.end()) continue;
     if (change.id.kind == kChassisKind) own->second.exists = true;
+    if (is_chassis_part(change.id))
+      own->second.diverted = health::diverted_vlans(context, context.node(change.host), true);
     std::optional<std::set<std::string>>& physnets = own->second.physnets;
     for (const AttributeChange& attribute : change.attributes)
       if (attribute.path == std::string("external_ids:") + resources::kBridgeMappings && physnets) {
@@ -209,6 +214,28 @@ void add_separated_chassis(const Plan& plan, const resources::Context& context, 
   }
 }
 
+/// The addresses of hosts that the changes of bridges take away. Those that follow a bridge are not lost.
+void add_host_addresses(const Plan& plan, const resources::Context& context, std::vector<Loss>& losses) {
+  std::set<HostName> hosts;
+  for (const Change& change : plan.changes)
+    if (change.id.kind == kBridgeKind) hosts.insert(change.host);
+  for (const HostName& host : hosts) {
+    const NodeSpec& node = context.node(host);
+    const resources::HostLinks later =
+        resources::planned_links(context, node, [&](const std::string& bridge) {
+          return change_made_to(plan, resources::bridge_id(host, bridge)) != nullptr;
+        });
+    for (const resources::HeldAddress& cut : resources::HostLinks(context.facts, host).cut_by(later))
+      if (!later.carries(cut.ip()) && !resources::unwanted_bridges(context, node).contains(cut.link))
+        losses.push_back(
+            {"node/" + host,
+             (std::ranges::count(node.encap_ips(), cut.ip()) > 0 ? "its tunnel endpoint " : "its address ") +
+                 cut.address + " on " + cut.link,
+             later.is_taken(cut.link) ? "the interface becomes a port of Open vSwitch"
+                                      : "the plan unplugs or recreates that link"});
+  }
+}
+
 network::Losses compare_with_live(const Plan& plan, const resources::Context& context,
                                   const health::PlannedRows& rows, network::Usage usage) {
   const LiveGuests guests(plan, context, rows.model());
@@ -237,7 +264,7 @@ network::Losses compare_with_live(const Plan& plan, const resources::Context& co
   };
   for (const auto& [name, workload] : context.desired.workloads) usage.workload_ports.insert(workload.port);
   const network::Environment before = running_chassis(context);
-  const network::Environment after = chassis_after(before, plan, context.desired, usage);
+  const network::Environment after = chassis_after(before, plan, context, usage);
   network::Losses found =
       find_losses({resources::live_model(context), before,
                    [&]() -> const network::Report& { return health::live_report(context); }},
@@ -245,6 +272,7 @@ network::Losses compare_with_live(const Plan& plan, const resources::Context& co
   if (change_made_to(plan, resources::contents_id(Database::northbound)) != nullptr)
     add_unconfigured_bindings(context, rows.model(), found.all);
   add_separated_chassis(plan, context, found.all);
+  add_host_addresses(plan, context, found.all);
   const bool refuses = context.desired.safety.refuses_losses() && !context.options.destroys;
   for (Loss& loss : found.all)
     loss.status = is_accepted(context.options.allowed_losses, loss.subject) ? Loss::Status::accepted

@@ -122,6 +122,21 @@ TEST_F(LossesTest, a_tunnel_endpoint_that_moves_to_another_subnet_is_a_loss) {
             "the endpoint to another subnet\n");
 }
 
+TEST_F(LossesTest, an_address_on_a_new_port_is_a_loss_unless_the_bridge_takes_it_over) {
+  HostSeen host;
+  host.links = {{.name = "eth1", .mac = "", .up = true, .addresses = {"198.51.100.2/24"}}};
+  overrides.set({"n2", HostLook{}}, host);
+  BridgeSpec& bridge = desired.nodes.at("n2").bridges["br-ex"];
+  bridge.name = "br-ex";
+  bridge.port = "eth1";
+  change({kBridgeKind, "n2/br-ex"}, Verb::create).host = "n2";
+  EXPECT_EQ(
+      text_of(judge().losses),
+      "node/n2 loses its address 198.51.100.2/24 on eth1: the interface becomes a port of Open vSwitch\n");
+  bridge.address = "198.51.100.2/24";
+  EXPECT_EQ(text_of(judge().losses), "");
+}
+
 TEST_F(LossesTest, a_drain_breaks_no_check_and_a_removal_does) {
   manage(catalog::logical_switch_port(), "a/here", {}, {});
   add_gateway({"n2"});

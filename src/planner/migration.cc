@@ -68,6 +68,24 @@ void move_mappings_with_port(Step& step, const Step& current) {
     saved->transaction.emplace_back(*last);
 }
 
+/// Up to be525148, the unit of a bridge needed its port, and only a change of its address had a guard. The
+/// step takes its current form if that writes the same rows.
+void update_bridge_step(Step& step, const Step& current) {
+  const auto rows_of = [](const Step& one) {
+    std::vector<Action> actions = one.actions;
+    std::erase_if(actions, [](const Action& action) { return !std::holds_alternative<Transact>(action); });
+    return actions;
+  };
+  const bool changes_unit = std::ranges::count(step.actions, Action(DaemonReload{})) > 0;
+  if (!step.id.starts_with("bridge/") || rows_of(step) != rows_of(current) ||
+      (!changes_unit && current.armed() == nullptr))
+    return;
+  step.title = current.title;
+  step.risk = current.risk;
+  step.actions = current.actions;
+  if (step.pool.empty()) step.pool = current.pool;
+}
+
 bool changes_program_copy(const Action& action) {
   std::string_view path;
   if (const auto* copy = std::get_if<CopyFile>(&action)) path = copy->path;
@@ -249,6 +267,8 @@ void migrate_step(Step& step, const std::vector<Step>& current, const std::vecto
     delete_flows_at_stop(step, *counterpart);
     move_mappings_with_port(step, *counterpart);
   }
+  if (const auto live = std::ranges::find(current, step.id, &Step::id); live != current.end())
+    update_bridge_step(step, *live);
   Transact* transact = only_transaction(step);
   if (transact == nullptr) return;
   RowMigration rows(current);

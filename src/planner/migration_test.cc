@@ -50,6 +50,15 @@ TEST(Migration, lets_the_stop_of_a_chassis_delete_its_flows) {
             current);
 }
 
+TEST(Migration, adds_the_guard_of_a_bridge_only_to_the_same_rows) {
+  Step saved = step_writing({ovsdb::Delete{"Port", {}}});
+  Step current = step_with({ArmGuard{}, saved.actions.front(), DisarmGuard{}});
+  saved.id = current.id = "bridge/n1/br0:rows";
+  EXPECT_EQ(after_migration(saved, current), current);
+  saved.actions = step_writing({ovsdb::Delete{"Bridge", {}}}).actions;
+  EXPECT_EQ(after_migration(saved, current), saved);
+}
+
 TEST(Migration, moves_the_bridge_mappings_with_their_port) {
   const ovsdb::Operation move = ovsdb::Delete{"Port", {}};
   const ovsdb::Value before = ovsdb::Value::string_map({{"ovn-bridge-mappings", "public:br-ex"}});

@@ -116,6 +116,20 @@ const std::map<std::string, std::function<void(Hosts&)>> kCases = {
     {"interface-carries-ssh",
      [](Hosts& hosts) { std::swap(hosts.n1.links[0].name, hosts.n1.links[2].name); }},
     {"interface-in-use", [](Hosts& hosts) { hosts.n1.links[2].master = "br0"; }},
+    {"vlan-taken-by-host",
+     [](Hosts& hosts) {
+       hosts.file +=
+           "\n[nodes.n1.bridges.br-ex]\nport = \"eth3\"\nphysnet = \"public\"\n\n[[routers.edge.uplink]]\n"
+           "physnet = \"public\"\nvlan = 100\naddress = \"203.0.113.2/24\"\ngateway = \"203.0.113.1\"\n"
+           "nodes = [\"n1\"]\n";
+       hosts.n1.links.push_back({"eth3", "", true, 1500, {}});
+       hosts.n1.links.push_back({.name = "eth3.100",
+                                 .mac = "",
+                                 .addresses = {},
+                                 .lower = "eth3",
+                                 .kind = LinkKind::vlan,
+                                 .vlan = 100});
+     }},
     {"machine-of-another-node",
      [](Hosts& hosts) {
        FileSeen file;

@@ -14,7 +14,8 @@ kiln_layer(resources RANK 5
     host/mark.cc host/modes.cc host/openvswitch_package.cc host/own_certificate.cc host/package_files.cc
     host/packages.cc host/tls_checks.cc host/trust.cc
     nb/api_sequence.cc nb/deployment.cc nb/global_options.cc nb/overlay_networks.cc nb/roster.cc nb/rows.cc
-    ovs/bridge.cc ovs/bridge_ports.cc ovs/chassis.cc ovs/chassis_options.cc ovs/cms_options.cc
+    ovs/bridge.cc ovs/bridge_ports.cc ovs/bridge_unit.cc ovs/host_links.cc ovs/chassis.cc
+    ovs/chassis_options.cc ovs/cms_options.cc
     ovs/openvswitch.cc ovs/plugged.cc ovs/port_columns.cc ovs/port_move.cc ovs/reopen_link.cc
     ovs/shared_list.cc ovs/stopped_guests.cc ovs/unwanted_bridge.cc ovs/unwanted_chassis.cc
     ovs/unwanted_workload.cc ovs/workload.cc ovs/workload_unit.cc
@@ -32,7 +33,8 @@ kiln_layer(resources RANK 5
     bgp/bgp_test.cc
     host/certificate_test.cc host/logging_test.cc host/openvswitch_package_test.cc host/packages_test.cc host/trust_test.cc host/authority_test.cc host/mark_test.cc host/tls_checks_test.cc
     central/client_test.cc central/database_test.cc central/unwanted_database_test.cc central/trace_test.cc central/election_timer_test.cc central/firewall_test.cc central/listener_test.cc central/northd_test.cc central/reach_test.cc central/release_notes_test.cc central/schema_test.cc central/upgrade_test.cc central/quorum_needed_test.cc
-    ovs/bridge_test.cc ovs/chassis_test.cc ovs/integration_bridge_test.cc ovs/openvswitch_test.cc
+    ovs/bridge_test.cc ovs/host_links_test.cc
+    ovs/chassis_test.cc ovs/integration_bridge_test.cc ovs/openvswitch_test.cc
     ovs/workload_test.cc ovs/unwanted_workload_test.cc ovs/leaving_test.cc
     relay/relay_test.cc nb/roster_test.cc nb/deployment_test.cc
     rows/logical_switch_test.cc rows/port_group_test.cc rows/logical_switch_port_test.cc rows/map_keys_test.cc rows/owned_test.cc

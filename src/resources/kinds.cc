@@ -233,7 +233,8 @@ std::vector<Kind> kinds_by_hand() {
        .from = "`[nodes.NAME.bridges.NAME]`, `[nodes.NAME] datapath`",
        .holds = "The row of Bridge: `datapath_type`, `fail_mode`, its port or bond; `mtu_request` of its "
                 "interfaces; unit `kiln-bridge-NAME`, which "
-                "brings up the port and the address and announces the address to its neighbours.",
+                "brings up the port and the address and announces the address to its neighbours; its udev "
+                "rule; the veth pair to a Linux bridge.",
        .make = make_bridges,
        .marks_on = [](const HostName& node) { return std::vector<Probe>{{node, bridges_look()}}; },
        .no_loss = [](const ResourceId& id) { return id.own_name() == kIntegrationBridge; },

@@ -10,7 +10,7 @@ kiln_layer(transport RANK 5
     acl_log_look_test.cc
     ../ovsdb/ovsdb_server_for_test.cc)
 kiln_shell(transport
-  certificates chassis clients convert_database copy_database copy_folder database_files drill environment farewell firewalld bgp_daemon look_bgp greeting guard index_packages install_packages lease look_daemons
+  bridges certificates chassis clients convert_database copy_database copy_folder database_files drill environment farewell firewalld bgp_daemon look_bgp greeting guard index_packages install_packages lease look_daemons
   look_database_check look_databases look_files look_firewall look_flows look_host look_listeners look_log look_warnings look_modes look_network look_other_software look_packages look_release look_units members os_release relay
   look_relay provider remove_address remove_file sections server_runs start_limit support swap_claim tools transact units write_file
   look_acl_log look_stale_client

@@ -124,6 +124,14 @@ struct Body {
            quote_words({shell::guard, std::to_string(act.within_s), act.unit}) + quote_words(act.files) +
            " --" + quote_words(act.links);
   }
+  std::string operator()(const GuardRows& act) const {
+    return std::string(shell::guard) + shell::bridges + "guard_rows" +
+           quote_words({join(act.bridges, " "), join(act.ports, " "), join(act.keys, " ")});
+  }
+  std::string operator()(const AwaitSwitch&) const { return std::string(shell::bridges) + "await_switch"; }
+  std::string operator()(const RemoveLink& act) const {
+    return std::string(shell::bridges) + "remove_link" + quote_words({act.link});
+  }
   std::string operator()(const DisarmGuard&) const { return std::string(shell::guard) + "disarm_guard"; }
   std::string operator()(const RollBack&) const { return std::string(shell::guard) + "roll_back"; }
   std::string operator()(const SetMode& act) const {

@@ -55,6 +55,14 @@ Result<LinkSeen> link_from(const nlohmann::json& json) {
   KILN_TRY_ASSIGN(link.mtu, number_at(json, "mtu"));
   link.master = json.value("master", "");
   link.lower = json.value("link", "");
+  if (const auto info = json.value("linkinfo", nlohmann::json::object());
+      info.value("info_kind", "") == "vlan") {
+    link.kind = LinkKind::vlan;
+    if (const auto data = info.value("info_data", nlohmann::json::object());
+        data.value("protocol", "") == "802.1Q") {
+      KILN_TRY_ASSIGN(link.vlan, number_at(data, "id"));
+    }
+  }
   for (const auto& flag : json.value("flags", nlohmann::json::array())) {
     link.up = link.up || flag == "UP";
     link.carrier = link.carrier && flag != "NO-CARRIER";
@@ -128,6 +136,17 @@ Fact read_host(const std::string& output, int code) {
   auto links = parse_links(pairs["links"]);
   if (code != 0) return unknown(output, code);
   if (!links) return Unknown{links.error().text()};
+  const auto vlans = parse_links(pairs.contains("vlans") ? pairs["vlans"] : "[]");
+  if (!vlans) return Unknown{vlans.error().text()};
+  const std::string kinds = pairs["kinds"] + ' ';
+  for (LinkSeen& link : *links) {
+    if (kinds.contains("/net/" + link.name + "/bridge ")) link.kind = LinkKind::bridge;
+    if (kinds.contains("/net/" + link.name + "/bonding ")) link.kind = LinkKind::bond;
+    if (const auto vlan = std::ranges::find(*vlans, link.name, &LinkSeen::name); vlan != vlans->end()) {
+      link.kind = vlan->kind;
+      link.vlan = vlan->vlan;
+    }
+  }
   const auto time_ms = number_in<std::int64_t>(pairs["time_ms"]);
   if (!time_ms) return Unknown{"`date` on the host printed no valid time"};
   HostSeen seen;

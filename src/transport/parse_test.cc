@@ -211,6 +211,25 @@ TEST(HostFact, has_at_most_the_bytes_that_can_be_counted) {
   EXPECT_EQ(std::get<HostSeen>(std::get<Seen>(fact)).free_bytes, 9223372036854774784);
 }
 
+TEST(HostFact, has_the_kinds_of_links_and_their_vlan_ids) {
+  const std::string start =
+      R"(time_ms=1
+links=[{"ifname":"br"},{"ifname":"br0"},{"ifname":"bond0"},{"ifname":"v"},{"ifname":"outer"}]
+kinds= /sys/class/net/br0/bridge /sys/class/net/bond0/bonding
+vlans=)";
+  const Fact fact = read_host(
+      start +
+          R"([{},{"ifname":"v","linkinfo":{"info_kind":"vlan","info_data":{"protocol":"802.1Q","id":7}}},)"
+          R"({"ifname":"outer","linkinfo":{"info_kind":"vlan","info_data":{"protocol":"802.1ad","id":8}}}])",
+      0);
+  std::vector<std::pair<LinkKind, int>> kinds;
+  for (const LinkSeen& link : std::get<HostSeen>(std::get<Seen>(fact)).links)
+    kinds.emplace_back(link.kind, link.vlan);
+  using enum LinkKind;
+  EXPECT_EQ(kinds, (decltype(kinds){{other, 0}, {bridge, 0}, {bond, 0}, {vlan, 7}, {vlan, 0}}));
+  EXPECT_TRUE(std::holds_alternative<Unknown>(read_host(start, 0))) << "`ip` has failed";
+}
+
 TEST(HostFact, of_a_host_that_does_not_tell_its_room_is_no_full_disk) {
   EXPECT_EQ(std::get<HostSeen>(std::get<Seen>(read_host("time_ms=1\nlinks=[]\n", 0))).free_bytes, -1);
   EXPECT_EQ(std::get<HostSeen>(std::get<Seen>(read_host("time_ms=1\nfree=0\nlinks=[]\n", 0))).free_bytes, 0);

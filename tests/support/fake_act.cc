@@ -157,6 +157,11 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
     // Nothing cuts its hosts off, and their guards have all the time: tests/lab/guard.bats has those that do
     // not.
     Result<Outcome> operator()(const ArmGuard&) const { return write(host, kGuardPath, "armed\n", 0644); }
+    Result<Outcome> operator()(const GuardRows&) const { return Outcome{}; }
+    Result<Outcome> operator()(const AwaitSwitch&) const { return Outcome{}; }
+    Result<Outcome> operator()(const RemoveLink& act) const {
+      return Outcome{.changed = host.links.erase(act.link) > 0, .detail = {}};
+    }
     Result<Outcome> operator()(const DisarmGuard&) const { return (*this)(RemoveFile{kGuardPath}); }
     Result<Outcome> operator()(const RollBack&) const { return (*this)(RemoveFile{kGuardPath}); }
     Result<Outcome> operator()(const SetMode& act) const {

@@ -34,7 +34,8 @@ Result<> execute_lines(FakeHost& host, const std::string& definition, const std:
     const bool may_fail = command.starts_with('-');
     if (may_fail) command.erase(0, 1);
     if (command.starts_with("/bin/sh -c 'echo 1 >/proc/sys/net/")) continue;  // it tells the neighbours
-    if (command.starts_with("/bin/sh -c 'cd /proc/sys/net/ipv6/conf ")) continue;
+    if (command.starts_with("/bin/sh -c 'cd /proc/sys/net")) continue;
+    if (command.contains(" br-set-external-id ")) continue;  // no fake host loses the mark at boot
     if (command.starts_with("/usr/bin/ovs-vsctl ")) {
       KILN_TRY(set_interface_type(host, command));
       continue;

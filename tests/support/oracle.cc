@@ -26,7 +26,8 @@ bool may_write(const std::string& path) {
          path == "/usr/local/bin/ovn-trace" || path.starts_with("/var/cache/kiln/packages/") ||
          path == "/etc/apt/sources.list.d/kiln.list" || path == "/run/kiln-firewall" ||
          path.starts_with("/run/kiln-paused-") || path == "/usr/local/libexec/netavark/kiln" ||
-         path.starts_with("/usr/local/lib/kiln-podman/") || path.starts_with("/etc/containers/networks/");
+         path.starts_with("/usr/local/lib/kiln-podman/") || path.starts_with("/etc/containers/networks/") ||
+         path.starts_with("/etc/udev/rules.d/99-kiln-");
 }
 
 /// The ovn-remote that the transaction sets, or "".

@@ -21,6 +21,7 @@
 #include "resources/ids.h"
 #include "resources/nb/global_options.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/bridge_unit.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/placement.h"
 #include "resources/resources.h"
@@ -101,7 +102,8 @@ std::set<ResourceId> outdated_rows(const Plan& plan, const RunInput& desired, co
   const int applied = applied_defaults(read_run_records(global_key_in(facts, desired, kRunsKey)));
   std::set<ResourceId> rows;
   for (const Change& change : plan.changes)
-    if (resources::only_deletes_leftover_flows(change)) rows.insert(change.id);
+    if (resources::only_deletes_leftover_flows(change) || resources::only_updates_files(change))
+      rows.insert(change.id);
   if (plan.changes.empty() || applied >= desired.newest_default) return rows;
   RunInput earlier = desired;
   config::use_earlier_defaults(earlier, applied);

@@ -15,8 +15,8 @@ namespace kiln::engine {
 /// for.
 std::set<ResourceId> fit_defaults(RunInput& desired, const Facts& facts, Diags& diags);
 
-/// The changes of the plan that only bring the rows of an earlier release up to the current defaults, or
-/// delete the flows that it left on a drained node.
+/// The changes of the plan that only bring the rows or units of an earlier release up to the current
+/// defaults, or delete the flows that it left on a drained node.
 std::set<ResourceId> outdated_rows(const Plan& plan, const RunInput& desired, const Facts& facts,
                                    Random& random);
 

@@ -39,7 +39,10 @@ std::string outdated_note(const std::set<ResourceId>& outdated) {
   for (const ResourceId& id : outdated)
     if (id.kind == kChassisKind) drained.push_back(id.name);
   std::vector<std::string> parts;
-  if (const std::size_t rows = outdated.size() - drained.size(); rows > 0)
+  const auto units = static_cast<std::size_t>(std::ranges::count(outdated, kBridgeKind, &ResourceId::kind));
+  if (units > 0)
+    parts.push_back("this version of kiln has a new unit for " + count_of(units, "bridge", "bridges"));
+  if (const std::size_t rows = outdated.size() - drained.size() - units; rows > 0)
     parts.push_back("this version of kiln has new defaults for " + count_of(rows, "row", "rows"));
   if (!drained.empty()) parts.push_back("flows from before the drain are left on " + hosts_in_short(drained));
   return parts.empty() ? "" : join(parts, ", and ") + ": review them with `kiln plan`, then run `kiln apply`";

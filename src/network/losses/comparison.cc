@@ -33,12 +33,13 @@ Comparison::Comparison(const Version& earlier, const Version& later_version, con
           if (changed_.insert(row).second) kinds.insert(row->kind);
       }
   add_referrers(kinds);
-  have_chassis_changed_ =
-      !usage.stopped.empty() || !usage.interrupted.empty() ||
-      std::ranges::any_of(before.environment.chassis, [&](const auto& named) {
-        const Chassis& next = after.environment.chassis.at(named.first);
-        return named.second.physnets != next.physnets || named.second.exists != next.exists;
-      });
+  have_chassis_changed_ = !usage.stopped.empty() || !usage.interrupted.empty() ||
+                          std::ranges::any_of(before.environment.chassis, [&](const auto& named) {
+                            const Chassis& next = after.environment.chassis.at(named.first);
+                            return named.second.physnets != next.physnets ||
+                                   named.second.diverted != next.diverted ||
+                                   named.second.exists != next.exists;
+                          });
 }
 
 /// Groups and DNS records are compared by themselves, because they change with every new port.
@@ -266,13 +267,24 @@ bool is_mapped(const Version& version, const Row& on, const std::string& chassis
   const std::vector<const Row*>& localnets = version.model.localnets_of(on);
   const auto maps = [&](const auto& named) {
     const std::optional<std::set<std::string>>& mapped = named.second.physnets;
-    return !mapped || std::ranges::any_of(
-                          localnets, [&](const Row* port) { return mapped->contains(physnet_of(*port)); });
+    return std::ranges::any_of(localnets, [&](const Row* port) {
+      return (!mapped || mapped->contains(physnet_of(*port))) && named.second.diverting_link(*port).empty();
+    });
   };
   const Environment& known = version.environment;
   const auto found = known.chassis.find(chassis);
   if (localnets.empty() || found != known.chassis.end()) return localnets.empty() || maps(*found);
   return !known.has_all_chassis || std::ranges::any_of(known.chassis, maps);
+}
+
+std::string why_unmapped(const Version& version, const Row& on, const std::string& chassis) {
+  const Row& port = *version.model.localnets_of(on).front();
+  for (const auto& [name, one] : version.environment.chassis)
+    if (const std::string link = one.diverting_link(port);
+        !link.empty() && (chassis.empty() || name == chassis))
+      return fmt::format("the VLAN link {} on {} takes the frames of VLAN {}", link, name, vlan_of(port));
+  return fmt::format("physnet {} is not mapped to a bridge on {}", physnet_of(port),
+                     chassis.empty() ? "any chassis" : chassis);
 }
 
 Losses find_losses(const Version& before, const Version& after, const Usage& usage) {

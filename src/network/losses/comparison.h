@@ -96,6 +96,8 @@ class Comparison {
 std::set<std::string> physical_networks_of(const Model& model, const Row& on);
 /// False if the switch has a physical network that the chassis is known not to map. "" is any chassis.
 bool is_mapped(const Version& version, const Row& on, const std::string& chassis);
+/// The reason, if is_mapped() is false.
+std::string why_unmapped(const Version& version, const Row& on, const std::string& chassis);
 
 void add_port_losses(Comparison& comparison);
 void add_node_losses(Comparison& comparison);

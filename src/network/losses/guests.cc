@@ -262,9 +262,7 @@ class GuestLosses {
               old_, "its physical network " + network,
               remaining.empty() ? "its switch no longer has one" : "its switch is on " + *remaining.begin());
       if (!remaining.empty() && !is_mapped(to_.after, next, guest_.chassis))
-        to_.lose(old_, "its link to other hosts",
-                 fmt::format("physical network {} is not mapped to a bridge on {}", *remaining.begin(),
-                             guest_.chassis.empty() ? "any chassis" : guest_.chassis));
+        to_.lose(old_, "its link to other hosts", why_unmapped(to_.after, next, guest_.chassis));
     }
     if (next.uuid == on.uuid || guest_.is_readdressed || !remaining.empty() ||
         to_.moved_whole.contains({&on, &next}))

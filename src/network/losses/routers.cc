@@ -25,9 +25,7 @@ namespace {
 /// Why the gateway cannot work on a chassis that runs, or "".
 std::string fault_of(const Version& version, const Gateway& gateway, const std::string& chassis) {
   for (const Link* link : outer_links(version.model, gateway))
-    if (!is_mapped(version, *link->on, chassis))
-      return fmt::format("physnet {} is not mapped to a bridge on {}",
-                         physnet_of(*version.model.localnets_of(*link->on).front()), chassis);
+    if (!is_mapped(version, *link->on, chassis)) return why_unmapped(version, *link->on, chassis);
   return "";
 }
 

@@ -109,6 +109,22 @@ RowFinding& report_unmapped(Report& report, const Row& port, std::string if_unkn
       fmt::format("set physnet = \"{}\" on a bridge, for example in [defaults.node.bridges.br-ex]", physnet));
 }
 
+void check_vlan_links(Report& report, const Row& port, const std::set<std::string>& users) {
+  for (const std::string& name : users) {
+    const auto chassis = report.environment->chassis.find(name);
+    if (chassis == report.environment->chassis.end() || chassis->second.is_excused) continue;
+    if (const std::string link = chassis->second.diverting_link(port); !link.empty())
+      report.problem(
+          "vlan-taken-by-host", port, "tag",
+          fmt::format("the VLAN link {} on {} receives the frames of VLAN {} of physnet {}, so Open "
+                      "vSwitch gets none of them",
+                      link, name, vlan_of(port), physnet_of(port)),
+          fmt::format("delete {0} from the network setup of {1}, use another VLAN, or make {0} the "
+                      "`port` of a bridge and omit `vlan`",
+                      link, name));
+  }
+}
+
 /// With routed segments, different chassis map different physnets of the switch.
 void check_mappings(Report& report, std::vector<const Row*> localnets, const std::set<std::string>& users) {
   std::ranges::stable_partition(localnets, [](const Row* port) { return port->spec() != nullptr; });
@@ -191,6 +207,7 @@ void check_physnets(Report& report) {
     if (localnets.empty()) continue;
     std::set<std::string> users = users_of(report, on);
     users.merge(nodes[on.label()]);
+    for (const Row* port : localnets) check_vlan_links(report, *port, users);
     check_mappings(report, std::move(localnets), users);
   }
 }

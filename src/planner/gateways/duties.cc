@@ -18,6 +18,8 @@
 #include "planner/chassis_rollout.h"
 #include "resources/daemon_status.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/bridge_unit.h"
+#include "resources/ovs/host_links.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/shared_list.h"
 #include "resources/provider/object_name.h"
@@ -120,7 +122,8 @@ Duties::Duties(const Plan& plan, const resources::Context& context, const networ
   }
   for (const Change& change : plan.changes) {
     if (change.verb == Verb::defer && change.id.kind == kChassisKind) unchanged_.insert(change.host);
-    if (change.verb == Verb::defer || !is_chassis_part(change.id)) continue;
+    if (change.verb == Verb::defer || !is_chassis_part(change.id) || resources::only_updates_files(change))
+      continue;
     const bool is_only_mtu = change.attributes.size() == 1 && change.touches("mtu");
     if (!is_only_mtu) reconfigured_.insert(change.host);
     if (!is_only_mtu && change.id.kind != kChassisKind) rewired_.insert(change.host);
@@ -177,8 +180,8 @@ std::string Duties::replugging(const Duty& duty, const HostName& node, bool is_f
     if (!unplugged_.contains(node + '/' + bridge) || later == context_.node(node).bridges.end()) continue;
     std::vector<std::string> now;
     for (const auto& [nic, row] : health::nics_of_bridge(node, bridge, context_.facts)) now.push_back(nic);
-    std::vector<std::string> wanted = later->second.bond.interfaces;
-    if (!later->second.port.empty()) wanted.push_back(later->second.port);
+    const std::vector<std::string> wanted =
+        resources::HostLinks(context_.facts, node).plugged(later->second).interfaces();
     if (now.empty() || std::ranges::find_first_of(now, wanted) != now.end()) continue;
     if (wanted.empty())
       return fmt::format("the plan takes {} out of {} on {}", join(now, ", "), bridge, node);

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <utility>
 
 #include "base/address.h"
 #include "base/text.h"
@@ -7,7 +8,9 @@
 #include "resources/kinds.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/bridge_ports.h"
+#include "resources/ovs/bridge_unit.h"
 #include "resources/ovs/chassis_options.h"
+#include "resources/ovs/host_links.h"
 #include "resources/ovs/plugged.h"
 #include "resources/ovs/port_columns.h"
 #include "resources/ovs/rows.h"
@@ -24,19 +27,28 @@
 namespace kiln::resources {
 namespace {
 
-/// The line of the unit that gives the bridge its address.
-const std::string kAddressLine = "ExecStart=/usr/sbin/ip address replace ";
+constexpr const char* kJoinedTo = "joined to";
+/// The version of the defaults from which the unit does not depend on the port.
+constexpr int kTolerantUnits = 3;
 
 class Bridge : public Resource {
  public:
   Bridge(const Context& context, const NodeSpec& node, BridgeSpec spec, bool integration)
       : Resource(bridge_id(node.name, spec.name), node.name, spec.places.self),
-        spec_(std::move(spec)),
+        links_(context.facts, node.name),
+        spec_(links_.plugged(spec)),
         integration_(integration),
         mark_(context.mark(id())),
         cluster_(context.desired.cluster.name),
         adopts_(context.desired.cluster.adopt),
-        switch_stopped_(is_switch_stopped(context, node.name)) {
+        switch_stopped_(is_switch_stopped(context, node.name)),
+        unit_{.bridge = std::move(spec), .header = file_header(cluster_, id().text())} {
+    unit_.joins = links_.joins(unit_.bridge);
+    if (is_adopted(context, host(), spec_.name)) unit_.adopted_with = mark_;
+    unit_.isolates = isolates(context.facts);
+    const FileSeen* file = unit_file(context.facts);
+    has_earlier_unit_ = file != nullptr && unit_.is_earlier_text(file->content);
+    keeps_unit_ = has_earlier_unit_ && context.desired.defaults_version < kTolerantUnits;
     needs_.push_back({openvswitch_id(host()), "Open vSwitch must be running to create the bridge"});
     if (changes_after_drain(node, spec_))
       needs_.push_back({chassis_id(host()), "the gateways move away first", true});
@@ -65,6 +77,7 @@ class Bridge : public Resource {
     probes.push_back({host(), UnitLook{unit()}});
     probes.push_back({host(), FileLook{unit_path(unit())}});
     probes.push_back({host(), outdated_look(unit())});
+    probes.push_back({host(), rule()});
     return probes;
   }
 
@@ -79,6 +92,8 @@ class Bridge : public Resource {
     if (!spec_.address.empty()) state["address"] = spec_.address;
     add_unit_wanted(state, unit());
     add_file_wanted(state, unit_path(unit()));
+    if (has_port()) add_file_wanted(state, rule().path);
+    if (unit_.joins) state[kJoinedTo] = unit_.bridge.port;
     return state;
   }
 
@@ -118,7 +133,15 @@ class Bridge : public Resource {
     if (needs_unit() || unit_file(facts)) {
       if (const std::string address = address_seen(facts); !address.empty()) state["address"] = address;
       add_unit_seen(facts, host(), unit(), state);
-      add_unit_file_seen(facts, host(), unit(), kept_text(facts), state);
+      add_unit_file_seen(facts, host(), unit(), keeps_unit_ ? unit_file(facts)->content : unit_.text(),
+                         state);
+      if (const std::string joined = links_.joined_by(spec_.port); !joined.empty()) state[kJoinedTo] = joined;
+    }
+    if (!integration_) add_file_seen(facts, host(), rule().path, unit_.rule(), state);
+    if (has_earlier_unit_) {
+      const std::string value = keeps_unit_ ? "current" : kFromEarlierRelease;
+      if (!keeps_unit_) state[unit_path(unit())] = value;
+      if (has_port()) state.try_emplace(rule().path, value);
     }
     return state.empty() ? Observation(Absent{}) : Observation(state);
   }
@@ -126,29 +149,41 @@ class Bridge : public Resource {
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     std::vector<Step> steps;
     if (add_reload_step(change, unit(), steps)) return steps;
+    if (only_updates_files(change)) {
+      Step update = make_step(change, "files", "update the unit of " + spec_.name + " for the next boot");
+      update.actions = write_files(change, facts);
+      update.actions.push_back(RemoveFile{outdated_look(unit()).path});
+      steps.push_back(std::move(update));
+      return steps;
+    }
     const std::vector<Holder> holders = holders_of_port(facts);
-    Step rows = make_step(change, "rows", rows_title(change, holders));
-    ovsdb::Transaction transaction = row_operations(change, facts);
-    if (change.touches("mtu") || (spec_.mtu && !transaction.empty()))
-      set_mtu(facts, host(), spec_, transaction);
-    transaction.insert(transaction.end(), mappings_.begin(), mappings_.end());
-    const bool told = !transaction.empty();
-    if (told) rows.actions.push_back(Transact{Database::open_vswitch, std::move(transaction)});
-    // The rows may be there and the daemon not have made the link yet, if kiln was killed in between.
-    if (told || (needs_unit() && !has_link(facts)))
-      rows.gates.push_back({host(), LinkPresent{spec_.name}, Duration{20000}});
-    const bool takes_addresses = std::ranges::any_of(spec_.interfaces(), [&](const std::string& interface) {
-      return !addresses_lost_by(facts, host(), interface).empty();
-    });
-    rows.risk =
-        change.verb == Verb::create && holders.empty() && !takes_addresses ? Risk::none : Risk::data_plane;
-    add_step(steps, std::move(rows));
-    if (integration_) return steps;
+    Step rows = rows_step(change, facts, holders);
+    if (integration_) {
+      add_step(steps, std::move(rows));
+      return steps;
+    }
     if (const std::string old = old_address(facts); !old.empty() && is_way_in(facts, old))
-      return fail(ErrorCode::precondition, old + " on " + spec_.name +
-                                               " is the address at which kiln reaches " + host() +
-                                               ": give the node a different address first");
-    add_step(steps, address_step(change, facts));
+      return fail(ErrorCode::precondition, why_way_in_stays({old, spec_.name}, host()));
+    // The host's network setup may restore an address on the bridge itself when its link is recreated.
+    if (const auto cut = links_.ssh_cut_by(links_.with(unit_.bridge));
+        cut && (cut->link != spec_.name || !change.touches("datapath_type")))
+      return fail(ErrorCode::precondition, why_way_in_stays(*cut, host()));
+    Step address = address_step(change, facts);
+    const bool is_below_ssh = links_.is_below(links_.ssh_address(), unit_.bridge);
+    // An address that changes bridges works on neither until both steps are done.
+    const bool moves_address = !holders.empty() && !before_.empty() && !spec_.address.empty();
+    if (!rows.actions.empty() && (is_below_ssh || moves_address)) {
+      rows.actions.insert(rows.actions.begin(), guarded_rows(facts, holders));
+      rows.actions.emplace_back(AwaitSwitch{});
+      append(rows.actions, std::exchange(address.actions, {}));
+      for (Gate& gate : std::exchange(address.gates, {})) rows.gates.push_back(std::move(gate));
+      rows.risk = Risk::data_plane;
+      guard(rows);
+    } else if (!address.actions.empty() && (is_below_ssh || may_cut_off(facts))) {
+      guard(address);
+    }
+    add_step(steps, std::move(rows));
+    add_step(steps, std::move(address));
     return steps;
   }
 
@@ -166,49 +201,19 @@ class Bridge : public Resource {
   bool needs_unit() const { return !integration_ && (!spec_.address.empty() || has_port()); }
   std::string unit() const { return bridge_unit(spec_.name); }
 
-  /// Whoever knew the address at another MAC, as of a bridge that was there before, would send there until he
-  /// forgets it: Open vSwitch, for its tunnels, after 15 minutes. The kernel tells all neighbours when the
-  /// MAC of a link is set, be it to what it was (ip-sysctl: arp_notify, ndisc_notify).
-  /// With tunnels over IPv6, Open vSwitch ignores the announcement.
-  std::string announce_line() const {
-    const bool is_v6 = spec_.address.find(':') != std::string::npos;
-    return "ExecStart=-/bin/sh -c 'echo 1 >/proc/sys/net/" +
-           std::string(is_v6 ? "ipv6/conf/" + spec_.name + "/ndisc_notify"
-                             : "ipv4/conf/" + spec_.name + "/arp_notify") +
-           "; ip link set dev " + spec_.name + " address \"$$(cat /sys/class/net/" + spec_.name +
-           "/address)\"'\n";
-  }
+  FileLook rule() const { return bridge_rule_look(spec_.name); }
 
-  /// What the unit may say: one that was written before kiln announced addresses is not started anew for
-  /// that.
-  std::string kept_text(const Facts& facts) const {
-    const FileSeen* file = unit_file(facts);
-    const std::string before = unit_text(false);
-    return file && file->content == before ? before : unit_text();
-  }
-
-  /// Bound to ovs-vswitchd: a userspace bridge's link goes and comes with the daemon, and its address with
-  /// it.
-  /// It has no ExecStop=, so a kernel bridge keeps its address while ovs-vswitchd restarts. `systemctl reload
-  /// openvswitch-switch` leaves the unit stopped with its address in place, and the next apply starts it.
-  std::string unit_text(bool announces = true) const {
-    const std::string what = spec_.address.empty() ? "port" : "address";
-    std::string text = file_header(cluster_, id().text()) + "[Unit]\nDescription=kiln: " + what +
-                       " of bridge " + spec_.name + "\nAfter=" + kSwitchUnit + "\nBindsTo=" + kSwitchUnit +
-                       "\n\n[Service]\nType=oneshot\nRemainAfterExit=yes\n";
-    // The peer's router advertisements are not for the host.
-    if (spec_.of_bgp)
-      text += "ExecStart=/bin/sh -c 'cd /proc/sys/net/ipv6/conf && echo 1 >" + spec_.name +
-              "/disable_ipv6 && echo 0 >" + spec_.port + "/accept_ra'\n";
-    // The order of a bond's members has no meaning, and one that is missing must not keep the others down.
-    const std::vector<std::string> interfaces = spec_.interfaces();
-    for (const std::string& interface : std::set(interfaces.begin(), interfaces.end()))
-      text += (spec_.has_bond() ? "ExecStart=-" : "ExecStart=") + ("/usr/sbin/ip link set dev " + interface) +
-              " up\n";
-    text += "ExecStart=/usr/sbin/ip link set dev " + spec_.name + " up\n";
-    if (!spec_.address.empty()) text += kAddressLine + spec_.address + " dev " + spec_.name + '\n';
-    if (!spec_.address.empty() && announces) text += announce_line();
-    return text + "\n[Install]\nWantedBy=" + kSwitchUnit + '\n';
+  /// Only a bridge that kiln has created keeps the host off its network, and only from the time when it is
+  /// new or loses its address. The host may use the other ones.
+  bool isolates(const Facts& facts) const {
+    if (!spec_.address.empty()) return false;
+    const auto* rows = facts.seen<RowsSeen>(host(), bridges_look());
+    const auto row = rows ? find(*rows) : std::nullopt;
+    if (!row || unit_isolates(facts, host(), spec_.name)) return true;
+    const std::string old = address_in_unit(facts, host(), spec_.name);
+    const LinkSeen* link = link_seen(facts);
+    return unit_.adopted_with.empty() && (!unit_file(facts) || !old.empty()) &&
+           (!link || std::ranges::count(link->addresses, old) == std::ssize(link->addresses));
   }
 
   /// The unit as it is on the host, if kiln has written it for this bridge.
@@ -314,6 +319,48 @@ class Bridge : public Resource {
           holders.push_back({name, row, *port});
     }
     return holders;
+  }
+
+  Step rows_step(const Change& change, const Facts& facts, const std::vector<Holder>& holders) const {
+    Step step = make_step(change, "rows", rows_title(change, holders));
+    ovsdb::Transaction transaction = row_operations(change, facts);
+    if (change.touches("mtu") || (spec_.mtu && !transaction.empty()))
+      set_mtu(facts, host(), spec_, transaction);
+    transaction.insert(transaction.end(), mappings_.begin(), mappings_.end());
+    const bool told = !transaction.empty();
+    // A pair goes before its row, by which the next run would find it.
+    if (change.touches("port"))
+      step.actions = remove_unused_pairs(links_, spec_.name, links_.with(unit_.bridge));
+    if (told) step.actions.push_back(Transact{Database::open_vswitch, std::move(transaction)});
+    // The rows may be there and the daemon not have made the link yet, if kiln was killed in between.
+    if (told || (needs_unit() && !has_link(facts)))
+      step.gates.push_back({host(), LinkPresent{spec_.name}, Duration{20000}});
+    const bool is_harmless =
+        change.verb == Verb::create && holders.empty() && links_.cut_by(links_.with(unit_.bridge)).empty();
+    step.risk = is_harmless ? Risk::none : Risk::data_plane;
+    return step;
+  }
+
+  /// The rows that the transaction may change.
+  GuardRows guarded_rows(const Facts& facts, const std::vector<Holder>& holders) const {
+    std::set<std::string> bridges{spec_.name};
+    std::set<std::string> ports;
+    if (has_port()) ports.insert(spec_.port_name());
+    if (const ovsdb::Row* row = row_named(facts, host(), bridges_look(), spec_.name))
+      for (const auto& [name, port] : held_ports(facts, *row)) ports.insert(name);
+    for (const Holder& holder : holders) {
+      bridges.insert(holder.name);
+      ports.insert(text_in(port_row(facts, holder.port), "name"));
+    }
+    GuardRows rows{{bridges.begin(), bridges.end()}, {ports.begin(), ports.end()}, {}};
+    if (!mappings_.empty()) rows.keys = {kBridgeMappings, "kiln-bridge-mappings"};
+    return rows;
+  }
+
+  void guard(Step& step) const {
+    std::vector<std::string> links = spec_.interfaces();
+    links.insert(links.end(), before_.begin(), before_.end());
+    guard_bridge(step, spec_.name, links, links_);
   }
 
   std::string rows_title(const Change& change, const std::vector<Holder>& holders) const {
@@ -432,8 +479,22 @@ class Bridge : public Resource {
 
   std::string address_title(const std::string& old) const {
     if (!spec_.address.empty()) return "set the address of " + spec_.name;
-    if (!needs_unit() || !old.empty()) return "remove the address of " + spec_.name;
+    if (!old.empty()) return "remove the address of " + spec_.name;
+    if (!needs_unit()) return "remove " + unit();
+    if (unit_.joins) return "join " + spec_.name + " to " + unit_.bridge.port;
     return "bring up " + join(spec_.interfaces(), " and ") + " on " + spec_.name;
+  }
+
+  /// The unit goes last, because the next plan recognises one of an earlier release by its text.
+  std::vector<Action> write_files(const Change& change, const Facts& facts) const {
+    std::vector<Action> actions;
+    const std::string path = unit_path(unit());
+    if (has_port() && (change.touches(rule().path) || change.touches(path)))
+      actions.emplace_back(WriteFile{rule().path, unit_.rule(), 0644});
+    if (!has_port() && facts.seen(host(), rule())) actions.emplace_back(RemoveFile{rule().path});
+    if (needs_unit() && change.touches(path))
+      append(actions, {WriteFile{path, unit_.text(), 0644}, DaemonReload{}});
+    return actions;
   }
 
   /// The address that was goes first: as long as the unit tells of it, a run that was killed is finished.
@@ -445,6 +506,7 @@ class Bridge : public Resource {
     // Packets to its network would take the link that had it first.
     if (change.touches("address") && !spec_.address.empty())
       for (const std::string& bridge : before_) step.actions.push_back(RemoveAddress{bridge, spec_.address});
+    append(step.actions, write_files(change, facts));
     const std::string path = unit_path(unit());
     if (!needs_unit()) {
       if (change.touches(path))
@@ -452,47 +514,30 @@ class Bridge : public Resource {
                               RemoveFile{path}, DaemonReload{}});
       return step;
     }
-    if (change.touches(path)) {
-      step.actions.push_back(WriteFile{path, unit_text(), 0644});
-      step.actions.push_back(DaemonReload{});
-    }
     if (change.touches(at_boot(unit()))) step.actions.push_back(UnitAction{unit(), UnitVerb::enable});
     if (change.touches(path) || change.touches(unit()) || change.touches("address") ||
-        change.touches("port") || change.touches("datapath_type"))
+        change.touches("port") || change.touches("datapath_type") || change.touches(kJoinedTo))
       step.actions.push_back(
           UnitAction{unit(), change.verb == Verb::create ? UnitVerb::start : UnitVerb::restart});
     if (!step.actions.empty()) step.gates.push_back({host(), UnitActive{unit()}, Duration{20000}});
-    if (!step.actions.empty() && may_cut_off(facts)) {
-      std::vector<std::string> links = before_;
-      links.push_back(spec_.name);
-      arm(step, {.unit = unit(), .files = {path}, .links = std::move(links)});
-    }
     return step;
   }
 
-  BridgeSpec spec_;
+  HostLinks links_;
+  BridgeSpec spec_;  ///< with the port that Open vSwitch gets
   bool integration_;
   std::string mark_;
   std::string cluster_;
   bool adopts_;
-  bool switch_stopped_;              ///< the bridge may exist, but its rows cannot be read
+  bool switch_stopped_;  ///< the bridge may exist, but its rows cannot be read
+  BridgeUnit unit_;
+  bool has_earlier_unit_ = false;
+  bool keeps_unit_ = false;          ///< the watcher and earlier saved plans leave that unit as it is
   std::vector<std::string> before_;  ///< bridges out of the file that have its port or address
   ovsdb::Transaction mappings_;      ///< if its physical network comes along with its port
 };
 
 }  // namespace
-
-std::string address_in_unit(const Facts& facts, const HostName& host, const std::string& bridge) {
-  const auto* file = facts.seen<FileSeen>(host, FileLook{unit_path(bridge_unit(bridge))});
-  const std::string end = " dev " + bridge;
-  for (const std::string& line : split(file ? file->content : "", '\n')) {
-    if (!line.starts_with(kAddressLine) || !line.ends_with(end)) continue;
-    const std::size_t length = line.size() - kAddressLine.size() - end.size();
-    if (const auto address = IpInterface::parse(line.substr(kAddressLine.size(), length)))
-      return address->text();
-  }
-  return {};
-}
 
 void make_bridges(const Context& context, Resources& resources) {
   for (const NodeSpec* node : context.nodes_with("switch")) {

@@ -42,14 +42,6 @@ std::map<std::string, Uuid> interfaces_of_port(const Facts& facts, const HostNam
   return interfaces;
 }
 
-std::vector<std::string> addresses_lost_by(const Facts& facts, const HostName& host,
-                                           const std::string& interface) {
-  const auto* seen = facts.seen<HostSeen>(host, HostLook{});
-  const LinkSeen* link = seen != nullptr ? seen->find_link(interface) : nullptr;
-  if (link == nullptr || row_named(facts, host, interfaces_look(), interface) != nullptr) return {};
-  return link->addresses;
-}
-
 void add_bond_attributes(const BondSpec& bond, State& state) {
   state["bond.interfaces"] = std::set<std::string>(bond.interfaces.begin(), bond.interfaces.end());
   state["bond.mode"] = bond.mode;

@@ -21,11 +21,6 @@ namespace kiln::resources {
 std::map<std::string, Uuid> interfaces_of_port(const Facts& facts, const HostName& host,
                                                const ovsdb::Row& port);
 
-/// The host's addresses that stop working when Open vSwitch takes the interface. There are none if it already
-/// has it.
-std::vector<std::string> addresses_lost_by(const Facts& facts, const HostName& host,
-                                           const std::string& interface);
-
 /// The attributes `bond.interfaces`, `bond.mode` and `bond.lacp`.
 void add_bond_attributes(const BondSpec& bond, State& state);
 bool touches_bond(const Change& change);

@@ -1,3 +1,6 @@
+#include <algorithm>
+
+#include "resources/paths.h"
 #include "resources/resource_for_test.h"
 
 // Kind `bridge/<node>/<name>` as the file asks for it: with a port of the host and an address.
@@ -9,6 +12,9 @@ const ResourceId kId{"bridge", "n1/br-phys"};
 const std::string kMark = "edge:bridge/n1/br-phys";
 const UnitLook kUnit{"kiln-bridge-br-phys.service"};
 const FileLook kUnitFile{"/etc/systemd/system/kiln-bridge-br-phys.service"};
+
+const FileLook kRule{"/etc/udev/rules.d/99-kiln-bridge-br-phys.rules"};
+const std::string kWriteFiles = "  write " + kRule.path + "\n  write " + kUnitFile.path + '\n';
 
 constexpr const char* kInsertPort =
     "    insert Interface as #new-interface: external_ids={kiln-owner=edge:bridge/n1/br-phys} name=eth2\n"
@@ -51,8 +57,8 @@ ovsdb::Row br_phys() {
 }
 Bench as_wanted() {
   Bench bench = nothing();
-  bench.put_files(kId);
   bench.see_rows("n1", Database::open_vswitch, "Bridge", {{row(1), br_phys()}});
+  bench.put_files(kId);
   bench.see_rows(
       "n1", Database::open_vswitch, "Port",
       {{row(2), {{"name", "br-phys"}}}, {row(3), {{"name", "eth2"}}}, {row(4), {{"name", "eth9"}}}});
@@ -94,6 +100,7 @@ TEST(Bridge, is_inserted_with_the_hosts_port_and_gets_its_address) {
           "    mutate Open_vSwitch: bridges insert #new\n"
           "  until link br-phys present on n1\n"
           "bridge/n1/br-phys:address\n"
+          "  write /etc/udev/rules.d/99-kiln-bridge-br-phys.rules\n"
           "  write /etc/systemd/system/kiln-bridge-br-phys.service\n"
           "  systemctl daemon-reload\n"
           "  enable kiln-bridge-br-phys.service\n"
@@ -115,9 +122,9 @@ TEST(Bridge, its_unit_lives_and_dies_with_the_switch_daemon) {
   EXPECT_EQ(bench.written(kId, kUnitFile.path),
             "# made by kiln for edge:bridge/n1/br-phys; changes here are undone by the next apply\n"
             "[Unit]\nDescription=kiln: address of bridge br-phys\n"
-            "After=ovs-vswitchd.service\nBindsTo=ovs-vswitchd.service\n\n"
+            "After=ovs-vswitchd.service\nBindsTo=ovs-vswitchd.service\nStartLimitIntervalSec=0\n\n"
             "[Service]\nType=oneshot\nRemainAfterExit=yes\n"
-            "ExecStart=/usr/sbin/ip link set dev eth2 up\n"
+            "ExecStart=-/usr/sbin/ip link set dev eth2 up\n"
             "ExecStart=/usr/sbin/ip link set dev br-phys up\n"
             "ExecStart=/usr/sbin/ip address replace 10.0.1.11/24 dev br-phys\n" +
                 std::string(kAnnounceLine) + '\n' + "[Install]\nWantedBy=ovs-vswitchd.service\n");
@@ -249,8 +256,7 @@ TEST(Bridge, only_the_units_part_that_differs_is_done) {
   bench = as_wanted();
   bench.see("n1", kUnitFile, file("[Service]\nExecStart=/bin/true\n"));
   EXPECT_EQ(bench.verdict(kId), kUnitFile.path + ": differs -> current\n");
-  EXPECT_EQ(bench.steps(kId),
-            step + "  write " + kUnitFile.path + "\n  systemctl daemon-reload\n" + restart + gate);
+  EXPECT_EQ(bench.steps(kId), step + kWriteFiles + "  systemctl daemon-reload\n" + restart + gate);
 }
 
 TEST(Bridge, an_address_of_another_prefix_length_or_none_differs) {
@@ -294,9 +300,9 @@ TEST(Bridge, an_address_that_changes_takes_the_old_one_off_the_link_first) {
   EXPECT_EQ(bench.verdict(kId),
             kUnitFile.path + ": differs -> current\naddress: 10.0.1.11/24 -> 10.0.1.12/24\n");
   EXPECT_EQ(bench.steps(kId),
-            "bridge/n1/br-phys:address (risk data-plane)\n  remove 10.0.1.11/24 from br-phys\n  write " +
-                kUnitFile.path +
-                "\n  systemctl daemon-reload\n  restart kiln-bridge-br-phys.service\n"
+            "bridge/n1/br-phys:address (risk data-plane)\n  remove 10.0.1.11/24 from br-phys\n" +
+                kWriteFiles +
+                "  systemctl daemon-reload\n  restart kiln-bridge-br-phys.service\n"
                 "  until kiln-bridge-br-phys.service active on n1\n");
   // Killed behind its removal: the unit is still the old one.
   bench.see("n1", HostLook{}, host_with({"192.0.2.7/24"}));
@@ -306,21 +312,24 @@ TEST(Bridge, an_address_that_changes_takes_the_old_one_off_the_link_first) {
 
 TEST(Bridge, an_address_that_leaves_the_file_leaves_the_link_and_takes_its_unit_with_it) {
   Bench bench = with_old_unit("");
-  EXPECT_EQ(bench.verdict(kId), kUnitFile.path +
+  EXPECT_EQ(bench.verdict(kId), kUnitFile.path + ": differs -> not wanted\n" + kRule.path +
                                     ": differs -> not wanted\n"
                                     "address: 10.0.1.11/24 -> not wanted\n"
                                     "kiln-bridge-br-phys.service: active -> not wanted\n"
                                     "kiln-bridge-br-phys.service at boot: enabled -> not wanted\n");
   EXPECT_EQ(bench.steps(kId),
-            "bridge/n1/br-phys:address (risk data-plane)\n  remove 10.0.1.11/24 from br-phys\n"
-            "  disable kiln-bridge-br-phys.service\n  stop kiln-bridge-br-phys.service\n"
-            "  remove " +
+            "bridge/n1/br-phys:address (risk data-plane)\n  remove 10.0.1.11/24 from br-phys\n  remove " +
+                kRule.path +
+                "\n"
+                "  disable kiln-bridge-br-phys.service\n  stop kiln-bridge-br-phys.service\n"
+                "  remove " +
                 kUnitFile.path + "\n  systemctl daemon-reload\n");
 }
 
 TEST(Bridge, addresses_and_units_of_others_stay) {
   Bench bench = with_old_unit("");
   bench.see("n1", HostLook{}, host_with({"192.0.2.7/24"}));
+  bench.lack("n1", kRule);
   bench.see("n1", kUnitFile,
             file("[Service]\nExecStart=/usr/sbin/ip address replace 192.0.2.7/24 dev br-phys\n"));
   EXPECT_EQ(bench.verdict(kId), "as wanted");
@@ -336,6 +345,12 @@ TEST(Bridge, the_address_by_which_kiln_reaches_the_node_is_not_taken) {
             "different address first");
 }
 
+std::string isolation_of(const std::string& link) {
+  return "ExecStart=-/bin/sh -c 'cd /proc/sys/net; echo 1 >ipv4/conf/" + link +
+         "/arp_ignore; echo 2 >ipv4/conf/" + link + "/rp_filter; echo 1 >ipv6/conf/" + link +
+         "/disable_ipv6'\n";
+}
+
 // Nobody else brings the port up, after a reboot neither.
 TEST(Bridge, with_a_port_and_no_address_has_a_unit_that_brings_the_port_up) {
   Bench bench = nothing();
@@ -343,17 +358,18 @@ TEST(Bridge, with_a_port_and_no_address_has_a_unit_that_brings_the_port_up) {
   EXPECT_EQ(bench.written(kId, kUnitFile.path),
             "# made by kiln for edge:bridge/n1/br-phys; changes here are undone by the next apply\n"
             "[Unit]\nDescription=kiln: port of bridge br-phys\n"
-            "After=ovs-vswitchd.service\nBindsTo=ovs-vswitchd.service\n\n"
-            "[Service]\nType=oneshot\nRemainAfterExit=yes\n"
-            "ExecStart=/usr/sbin/ip link set dev eth2 up\n"
-            "ExecStart=/usr/sbin/ip link set dev br-phys up\n\n"
-            "[Install]\nWantedBy=ovs-vswitchd.service\n");
+            "After=ovs-vswitchd.service\nBindsTo=ovs-vswitchd.service\nStartLimitIntervalSec=0\n\n"
+            "[Service]\nType=oneshot\nRemainAfterExit=yes\n" +
+                isolation_of("br-phys") + isolation_of("eth2") +
+                "ExecStart=-/usr/sbin/ip link set dev eth2 up\n"
+                "ExecStart=/usr/sbin/ip link set dev br-phys up\n\n"
+                "[Install]\nWantedBy=ovs-vswitchd.service\n");
   bench = as_wanted();
   bench.desired.nodes["n1"].bridges["br-phys"].address = "";
   EXPECT_EQ(bench.steps(kId),
-            "bridge/n1/br-phys:address (risk data-plane)\n  remove 10.0.1.11/24 from br-phys\n  write " +
-                kUnitFile.path +
-                "\n  systemctl daemon-reload\n  restart kiln-bridge-br-phys.service\n"
+            "bridge/n1/br-phys:address (risk data-plane)\n  remove 10.0.1.11/24 from br-phys\n" +
+                kWriteFiles +
+                "  systemctl daemon-reload\n  restart kiln-bridge-br-phys.service\n"
                 "  until kiln-bridge-br-phys.service active on n1\n");
   bench.put_files(kId);
   bench.see("n1", HostLook{}, host_with({"192.0.2.7/24"}));
@@ -371,25 +387,87 @@ TEST(Bridge, tells_the_neighbours_of_its_address) {
   EXPECT_NE(bench.written(kId, kUnitFile.path).find("/ipv6/conf/br-phys/ndisc_notify; "), std::string::npos);
 }
 
-TEST(Bridge, a_unit_of_before_that_tells_nobody_stays) {
+TEST(Bridge, a_unit_of_an_earlier_release_is_updated_without_a_restart) {
+  for (const char* announcement : {"", kAnnounceLine}) {
+    Bench bench = as_wanted();
+    bench.lack("n1", kRule);
+    bench.see("n1", kUnitFile,
+              file("# made by kiln for edge:bridge/n1/br-phys; changes here are undone by the next apply\n"
+                   "[Unit]\nDescription=kiln: address of bridge br-phys\n"
+                   "After=ovs-vswitchd.service\nBindsTo=ovs-vswitchd.service\n\n"
+                   "[Service]\nType=oneshot\nRemainAfterExit=yes\n"
+                   "ExecStart=/usr/sbin/ip link set dev eth2 up\n"
+                   "ExecStart=/usr/sbin/ip link set dev br-phys up\n"
+                   "ExecStart=/usr/sbin/ip address replace 10.0.1.11/24 dev br-phys\n" +
+                   std::string(announcement) + "\n[Install]\nWantedBy=ovs-vswitchd.service\n"));
+    EXPECT_EQ(bench.steps(kId),
+              "bridge/n1/br-phys:files\n" + kWriteFiles +
+                  "  systemctl daemon-reload\n  remove /run/kiln-bridge-br-phys.service.outdated\n");
+    bench.desired.defaults_version = 2;  // as for the watcher, or for a plan of that release
+    EXPECT_EQ(bench.verdict(kId), "as wanted");
+  }
+}
+
+/// An adopted bridge with kiln's SSH address, and the port eth2.
+Bench below_ssh() {
   Bench bench = as_wanted();
-  std::string text = bench.facts.seen<FileSeen>("n1", kUnitFile)->content;
-  text.erase(text.find(kAnnounceLine), std::string(kAnnounceLine).size());
-  bench.see("n1", kUnitFile, file(text));
-  EXPECT_EQ(bench.verdict(kId), "as wanted");
-  bench.desired.nodes["n1"].bridges["br-phys"].address = "10.0.1.12/24";
-  EXPECT_NE(bench.written(kId, kUnitFile.path).find(kAnnounceLine), std::string::npos);
+  bench.desired.nodes["n1"].bridges["br-phys"].address = "";
+  bench.see_rows("n1", Database::open_vswitch, "Interface", {{row(8), {{"name", "eth2"}}}});
+  bench.see_rows("n1", Database::open_vswitch, "Port",
+                 {{row(2), {{"name", "br-phys"}}}, {row(3), {{"name", "eth2"}, {"interfaces", row(8)}}}});
+  HostSeen host = host_with({"192.0.2.11/24"});
+  host.ssh_address = "192.0.2.11";
+  bench.see("n1", HostLook{}, host);
+  bench.see("n1", UnitLook{"ovs-vswitchd.service"}, running());
+  bench.put_files(kId);
+  return bench;
+}
+
+TEST(Bridge, each_change_below_the_ssh_address_is_one_guarded_step) {
+  for (const auto edit :
+       {+[](BridgeSpec& spec) { spec.mtu = 9000; }, +[](BridgeSpec& spec) { spec.datapath = "system"; },
+        +[](BridgeSpec& spec) { spec.port = "eth3"; },
+        +[](BridgeSpec& spec) {
+          spec.port = "";
+          spec.bond.interfaces = {"eth2", "eth3"};
+        }}) {
+    Bench bench = below_ssh();
+    edit(bench.desired.nodes["n1"].bridges["br-phys"]);
+    const std::vector<Step> steps = bench.planned(kId);
+    ASSERT_EQ(steps.size(), 1U) << bench.steps(kId);
+    ASSERT_TRUE(steps[0].armed()) << bench.steps(kId);
+    EXPECT_EQ(std::ranges::count(steps[0].armed()->links, "eth2"), 1);
+    EXPECT_EQ(std::get<GuardRows>(steps[0].actions.at(1)).bridges, std::vector<std::string>{"br-phys"});
+    EXPECT_EQ(steps[0].actions.at(3), Action(AwaitSwitch{}));
+    EXPECT_EQ(steps[0].risk, Risk::data_plane);
+  }
+}
+
+TEST(Bridge, an_adopted_one_with_the_ssh_address_keeps_its_settings_and_outlives_the_configuration) {
+  Bench bench = below_ssh();
+  EXPECT_FALSE(bench.facts.seen<FileSeen>("n1", kUnitFile)->content.contains("disable_ipv6"));
+  bench.desired.nodes["n1"].bridges["br-phys"].port = "";
+  EXPECT_TRUE(bench.planned(kId).back().title.starts_with("remove kiln-bridge-br-phys.service"));
+  bench.desired.nodes["n1"].bridges.clear();
+  EXPECT_TRUE(bench.steps(kId).ends_with("mutate Bridge #1: external_ids delete kiln-owner\n"))
+      << bench.steps(kId);
+  bench.placement.services["n1"] = {"central"};
+  bench.see("n1", FileLook{kSwitchMarkPath}, file(""));
+  EXPECT_TRUE(bench.verdict({"openvswitch", "n1"}).ends_with("so Open vSwitch keeps running"));
 }
 
 /// The file has called br-phys br-old until now; the host has it still.
 Bench renamed() {
   Bench bench = nothing();
   const ovsdb::Value mark = ids({{kOwnerKey, "edge:bridge/n1/br-old"}});
+  const Uuid old = row_uuid("edge:bridge/n1/br-old");
+  bench.names[old] = "5";
+  bench.see_rows("n1", Database::open_vswitch, "Interface", {{row(8), {{"name", "eth2"}}}});
   bench.see_rows("n1", Database::open_vswitch, "Port",
                  {{row(6), {{"name", "br-old"}, {"external_ids", mark}}},
-                  {row(7), {{"name", "eth2"}, {"external_ids", mark}}}});
+                  {row(7), {{"name", "eth2"}, {"external_ids", mark}, {"interfaces", row(8)}}}});
   bench.see_rows("n1", Database::open_vswitch, "Bridge",
-                 {{row(5),
+                 {{old,
                    {{"name", "br-old"},
                     {"datapath_type", "netdev"},
                     {"external_ids", mark},
@@ -410,10 +488,10 @@ TEST(Bridge, takes_port_and_address_over_from_the_one_that_it_was) {
   EXPECT_NE(steps.find("    mutate Bridge #5: ports delete #7\n" + std::string(kInsertPort)),
             std::string::npos)
       << steps;
-  EXPECT_NE(steps.find("  remove 10.0.1.11/24 from br-old\n  write " + kUnitFile.path + '\n'),
-            std::string::npos)
-      << steps;
-  EXPECT_EQ(bench.planned(kId).front().title, "move eth2 from br-old to bridge br-phys");
+  EXPECT_NE(steps.find("  remove 10.0.1.11/24 from br-old\n" + kWriteFiles), std::string::npos) << steps;
+  EXPECT_EQ(bench.planned(kId).front().title,
+            "move eth2 from br-old to bridge br-phys (rolled back if the host becomes unreachable)");
+  EXPECT_EQ(bench.planned(kId).size(), 1U) << "a kill between two steps would cut the tunnels";
   EXPECT_EQ(bench.needs(kId), "openvswitch/n1\nbridge/n1/br-old\n");
   EXPECT_EQ(bench.needs(old), "chassis/n1\nchassis-options/n1\nbridge/n1/br-phys\n");
 }
@@ -429,9 +507,10 @@ TEST(Bridge, is_not_renamed_while_kiln_comes_by_its_address) {
   HostSeen host = *bench.facts.seen<HostSeen>("n1", HostLook{});
   host.ssh_address = "10.0.1.11";
   bench.see("n1", HostLook{}, host);
-  EXPECT_EQ(bench.steps({"bridge", "n1/br-old"}),
-            "refused: br-old has 10.0.1.11, the address at which kiln reaches n1: give the node a different "
-            "address first");
+  EXPECT_EQ(
+      bench.steps({"bridge", "n1/br-old"}),
+      "refused: 10.0.1.11/24 on br-old is the address at which kiln reaches n1: give the node a different "
+      "address first");
 }
 
 TEST(Bridge, without_address_and_port_needs_no_unit) {

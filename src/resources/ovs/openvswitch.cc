@@ -89,8 +89,10 @@ class UnwantedOpenVswitch : public Resource {
         cluster_(context.desired.cluster.name) {
     needs_.push_back({chassis_id(node.name), "ovn-controller is stopped before Open vSwitch"});
     needs_.push_back({chassis_options_id(node.name), "the options are removed before Open vSwitch stops"});
-    for (const auto& [bridge, row] : unwanted_bridges(context, node))
+    for (const auto& [bridge, row] : unwanted_bridges(context, node)) {
       needs_.push_back({bridge_id(node.name, bridge), "bridges are deleted before Open vSwitch stops"});
+      if (outlives_configuration(context, node, bridge)) staying_.insert(row);
+    }
     for (ResourceId& id : unwanted_workloads(context, node.name))
       needs_.push_back({std::move(id), "workload ports are deleted before Open vSwitch stops"});
   }
@@ -102,7 +104,7 @@ class UnwantedOpenVswitch : public Resource {
     if (facts.absent(host(), FileLook{kSwitchMarkPath})) return Absent{};
     if (const auto* bridges = facts.seen<RowsSeen>(host(), bridges_look()))
       for (const auto& [uuid, row] : bridges->rows())
-        if (!is_of(row, cluster_))
+        if (!is_of(row, cluster_) || staying_.contains(uuid))
           return Foreign{"bridge " + column(row, "name").as_string().value_or("") + " on " + host() +
                          " is not managed by kiln, so Open vSwitch keeps running"};
     State state;
@@ -142,6 +144,7 @@ class UnwantedOpenVswitch : public Resource {
   }
 
   std::string cluster_;
+  std::set<Uuid> staying_;  ///< bridges that lose their mark in this plan
 };
 
 }  // namespace

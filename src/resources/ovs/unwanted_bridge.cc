@@ -7,6 +7,8 @@
 #include "resources/daemon_status.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/bridge_ports.h"
+#include "resources/ovs/bridge_unit.h"
+#include "resources/ovs/plugged.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
@@ -25,7 +27,12 @@ class UnwantedBridge : public Resource {
                  node.stays() ? node.places.self : place_of_services(node)),
         name_(name),
         row_(row),
-        cluster_(context.desired.cluster.name) {
+        cluster_(context.desired.cluster.name),
+        stays_(outlives_configuration(context, node, name)),
+        links_(context.facts, node.name),
+        pairs_(remove_unused_pairs(links_, name, planned_links(context, node))) {
+    if (context.facts.seen(node.name, FileLook{kGuardPath}))
+      needs_.push_back({guard_id(node.name), "an earlier rollback timer would undo the change"});
     needs_.push_back({chassis_id(node.name), "ovn-controller must stop using the bridge first"});
     needs_.push_back({chassis_options_id(node.name), "the bridge is removed from the bridge mappings first"});
     if (context.facts.seen(node.name, FileLook{kBgpLinksPath}))
@@ -34,16 +41,15 @@ class UnwantedBridge : public Resource {
       needs_.push_back({std::move(id), "the bridge's ports are deleted first"});
     if (!context.placement.has(node.name, "switch")) return;  // nobody takes anything over
     for (const auto& [other, bridge] : node.bridges)
-      if (hands_over(context.facts, node.name, row, bridge))
+      if (hands_over(context.facts, node.name, row, links_.plugged(bridge)))
         needs_.push_back(
             {bridge_id(node.name, other), "the new bridge takes over the port and address first"});
   }
 
   std::vector<Probe> probes() const override {
-    return {{host(), bridges_look()},
-            {host(), ports_look()},
-            {host(), UnitLook{kSwitchUnit}},
-            {host(), HostLook{}}};
+    return {{host(), bridges_look()},        {host(), ports_look()},
+            {host(), interfaces_look()},     {host(), FileLook{unit_path(bridge_unit(name_))}},
+            {host(), UnitLook{kSwitchUnit}}, {host(), HostLook{}}};
   }
   std::optional<State> wanted() const override { return std::nullopt; }
 
@@ -51,7 +57,7 @@ class UnwantedBridge : public Resource {
     if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     const ovsdb::Row* bridge = find_row(facts.seen<RowsSeen>(host(), bridges_look()), row_);
     if (!bridge) return Absent{};
-    if (const auto* ports = facts.seen<RowsSeen>(host(), ports_look()))
+    if (const auto* ports = facts.seen<RowsSeen>(host(), ports_look()); ports && !stays_)
       if (const auto others = foreign_ports(*ports, *bridge, cluster_); !others.empty())
         return Foreign{"bridge " + name_ + " on " + host() + " has unmanaged ports: " + join(others, ", ") +
                        "; remove them first"};
@@ -59,23 +65,36 @@ class UnwantedBridge : public Resource {
   }
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
-    if (const auto* seen = facts.seen<HostSeen>(host(), HostLook{}))
-      if (seen->links_below(seen->ssh_address).contains(name_))
-        return fail(ErrorCode::precondition, name_ + " has " + seen->ssh_address +
-                                                 ", the address at which kiln reaches " + host() +
-                                                 ": give the node a different address first");
+    if (const auto cut = links_.ssh_cut_by(links_.without(name_)); cut && !stays_)
+      return fail(ErrorCode::precondition, why_way_in_stays(*cut, host()));
     Step step = make_step(change, "remove", "delete bridge " + name_);
     const std::string unit = bridge_unit(name_);
     // A daemon that is down would leave the bridge in the kernel.
     const bool runs = is_active(facts, host(), kSwitchUnit);
     // The unit, of a bridge with an address or a port, goes first and the row last: by the row a killed run
     // is found.
-    step.actions = {
-        UnitAction{unit, UnitVerb::disable}, UnitAction{unit, UnitVerb::stop}, RemoveFile{unit_path(unit)},
-        DaemonReload{},
+    step.actions = {UnitAction{unit, UnitVerb::disable}, UnitAction{unit, UnitVerb::stop},
+                    RemoveFile{unit_path(unit)}, DaemonReload{}};
+    if (name_ != kIntegrationBridge) step.actions.emplace_back(RemoveFile{bridge_rule_look(name_).path});
+    if (stays_) {
+      step.title = "stop managing bridge " + name_ + ", which the host needs";
+      step.actions.emplace_back(
+          Transact{Database::open_vswitch,
+                   {ovsdb::Mutate{"Bridge", ovsdb::by_uuid(row_), set_record(kOwnerKey, "")}}});
+      return only(std::move(step));
+    }
+    append(step.actions, pairs_);
+    step.actions.emplace_back(
         Transact{Database::open_vswitch,
-                 {ovsdb::Mutate{"Open_vSwitch", {}, {{"bridges", "delete", ovsdb::Value(row_)}}}}}};
+                 {ovsdb::Mutate{"Open_vSwitch", {}, {{"bridges", "delete", ovsdb::Value(row_)}}}}});
+    const bool is_guarded =
+        links_.is_below(links_.ssh_address(), {.name = name_, .port = "", .address = "", .places = {}});
+    if (is_guarded) {
+      step.actions.insert(step.actions.begin(), GuardRows{{name_}, own_ports(facts), {}});
+      step.actions.emplace_back(AwaitSwitch{});
+    }
     if (!runs) step.actions.insert(step.actions.begin(), UnitAction{kSwitchUnit, UnitVerb::start});
+    if (is_guarded) guard_bridge(step, name_, {}, links_);
     // With its last bridge ovs-vswitchd gives the datapath back to the kernel: not before that may it stop.
     step.gates.push_back({host(), LinkGone{name_}, Duration{20000}});
     step.risk = Risk::data_plane;
@@ -83,9 +102,22 @@ class UnwantedBridge : public Resource {
   }
 
  private:
+  std::vector<std::string> own_ports(const Facts& facts) const {
+    std::vector<std::string> names;
+    if (const ovsdb::Row* bridge = find_row(facts.seen<RowsSeen>(host(), bridges_look()), row_))
+      for (const Uuid& uuid : column(*bridge, "ports").as_uuids())
+        if (const ovsdb::Row* port = find_row(facts.seen<RowsSeen>(host(), ports_look()), uuid);
+            port && is_of(*port, cluster_) && text_in(*port, "name") != name_)
+          names.push_back(text_in(*port, "name"));
+    return names;
+  }
+
   std::string name_;
   Uuid row_;
   std::string cluster_;
+  bool stays_;
+  HostLinks links_;
+  std::vector<Action> pairs_;
 };
 
 }  // namespace
@@ -146,6 +178,58 @@ std::map<std::string, Uuid> unwanted_bridges(const Context& context, const NodeS
     if (!wanted || !has_switch) lost.emplace(bridge, uuid);
   }
   return lost;
+}
+
+bool is_adopted(const Context& context, const HostName& host, const std::string& bridge) {
+  return row_named(context.facts, host, bridges_look(), bridge) &&
+         !find_row(context.facts.seen<RowsSeen>(host, bridges_look()),
+                   row_uuid(context.mark(bridge_id(host, bridge))));
+}
+
+bool outlives_configuration(const Context& context, const NodeSpec& node, const std::string& bridge) {
+  if (!is_adopted(context, node.name, bridge)) return false;
+  const HostLinks links(context.facts, node.name);
+  return std::ranges::any_of(links.cut_by(links.without(bridge)), [&](const HeldAddress& one) {
+    return (one.ip() == links.ssh_address() || one.ip() == node.address) &&
+           one.address != address_in_unit(context.facts, node.name, bridge);
+  });
+}
+
+HostLinks planned_links(const Context& context, const NodeSpec& node,
+                        const std::function<bool(const std::string&)>& changes) {
+  HostLinks links(context.facts, node.name);
+  if (context.placement.has(node.name, "switch"))
+    for (const auto& [name, bridge] : node.bridges)
+      if (!changes || changes(name)) links = links.with(bridge);
+  for (const auto& [name, row] : unwanted_bridges(context, node))
+    if ((!changes || changes(name)) && !outlives_configuration(context, node, name))
+      links = links.without(name);
+  return links;
+}
+
+std::string why_way_in_stays(const HeldAddress& address, const HostName& host) {
+  return address.address + " on " + address.link + " is the address at which kiln reaches " + host +
+         ": give the node a different address first";
+}
+
+std::vector<Action> remove_unused_pairs(const HostLinks& now, const std::string& bridge,
+                                        const HostLinks& later) {
+  std::vector<Action> actions;
+  for (const std::string& nic : now.nics_of(bridge))
+    if (const LinkSeen* link = now.find(nic);
+        link && JoinLinks::are(nic, link->lower) && !later.is_taken(nic))
+      actions.emplace_back(RemoveLink{nic});
+  return actions;
+}
+
+void guard_bridge(Step& step, const std::string& bridge, const std::vector<std::string>& links,
+                  const HostLinks& now) {
+  std::set<std::string> all = now.nics_of(bridge);
+  all.insert(links.begin(), links.end());
+  all.insert(bridge);
+  arm(step, {.unit = bridge_unit(bridge),
+             .files = {unit_path(bridge_unit(bridge)), bridge_rule_look(bridge).path},
+             .links = now.with_uppers({all.begin(), all.end()})});
 }
 
 void make_unwanted_bridges(const Context& context, Resources& resources) {

@@ -1,11 +1,14 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "model/plan.h"
 #include "resources/context.h"
+#include "resources/ovs/host_links.h"
 
 namespace kiln::resources {
 
@@ -27,6 +30,25 @@ bool hands_over(const Facts& facts, const HostName& host, const Uuid& bridge, co
 
 /// Bridges of ours on a node that the file no longer has there: name and row.
 std::map<std::string, Uuid> unwanted_bridges(const Context& context, const NodeSpec& node);
+/// True if the bridge exists and kiln has not created it.
+bool is_adopted(const Context& context, const HostName& host, const std::string& bridge);
+/// True for an adopted bridge through which the node is reached. It stays when it leaves the configuration.
+bool outlives_configuration(const Context& context, const NodeSpec& node, const std::string& bridge);
+
+/// The node's links once its bridges are as configured. Bridges for which `changes` is false stay as they
+/// are.
+HostLinks planned_links(const Context& context, const NodeSpec& node,
+                        const std::function<bool(const std::string&)>& changes = {});
+
+/// The refusal of a step that would take the SSH address away.
+std::string why_way_in_stays(const HeldAddress& address, const HostName& host);
+/// Deletes the veth pairs of a bridge that no bridge has in `later`.
+std::vector<Action> remove_unused_pairs(const HostLinks& now, const std::string& bridge,
+                                        const HostLinks& later);
+/// Arms a guard that restores the bridge's unit, its links, these other links, and the links on top of them.
+void guard_bridge(Step& step, const std::string& bridge, const std::vector<std::string>& links,
+                  const HostLinks& now);
+
 void make_unwanted_bridges(const Context& context, Resources& resources);
 
 }  // namespace kiln::resources

@@ -8,6 +8,7 @@
 #include "resources/daemon.h"
 #include "resources/kinds.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/host_links.h"
 #include "resources/ovs/plugged.h"
 #include "resources/ovs/port_columns.h"
 #include "resources/ovs/port_move.h"
@@ -342,7 +343,8 @@ class Workload : public Resource {
     std::string use;
     if (!link->master.empty() && link->master != "ovs-system") use = "is a port of " + link->master;
     if (!link->addresses.empty()) use = "has the address " + link->addresses.front();
-    if (seen->links_below(seen->ssh_address).contains(link->name)) use = "carries kiln's SSH connection";
+    if (HostLinks(facts, host()).below(seen->ssh_address).contains(link->name))
+      use = "carries kiln's SSH connection";
     if (use.empty()) return {};
     return fail(ErrorCode::precondition, what + ' ' + use + ", so it cannot be attached to a logical port");
   }

@@ -4,6 +4,8 @@
 #     unit             NAME ACTIVE-STATE FILE-STATE
 #     paths, files/    a path a line, and those of them that were there
 #     links/NAME       an address a line
+#     before, after    commands for `ip -batch` that restore the links, before and after those addresses
+#     rows             arguments for ovs-vsctl (bridges.sh)
 #     run              this file, and a call of wait_and_restore: what kiln-guard.service runs
 guard=/var/lib/kiln/guard
 guard_unit=/etc/systemd/system/kiln-guard.service
@@ -25,13 +27,35 @@ arm_guard() {
     shift
   done >"$guard/paths"
   shift
-  for link; do addresses_of "$link" >"$guard/links/$link"; done
-  printf '%s\n' '[Unit]' 'Description=kiln: takes back a change that nobody confirms' "After=$unit" '[Service]' \
+  for link; do save_link "$link"; done
+  printf '%s\n' '[Unit]' 'Description=kiln: takes back a change that nobody confirms' "After=$unit network.target" '[Service]' \
     "ExecStart=/bin/sh $guard/run" '[Install]' WantedBy=multi-user.target >"$guard_unit"
   systemctl --quiet enable kiln-guard.service
   echo armed >"$guard/state"
   find "$guard" "$guard_unit" /etc/systemd/system/multi-user.target.wants ! -type l -exec sync {} +
   systemctl restart kiln-guard.service
+}
+
+# save_link LINK   Lowering an MTU also lowers those of the VLAN links on top, and a route goes with its address.
+save_link() {
+  if [ ! -e "/sys/class/net/$1" ]; then
+    case $1 in kiln-*) echo "link delete dev $1" >>"$guard/before" ;; esac
+    return
+  fi
+  addresses_of "$1" >"$guard/links/$1"
+  read -r mtu <"/sys/class/net/$1/mtu"
+  read -r flags <"/sys/class/net/$1/flags"
+  if [ $((flags & 1)) = 1 ]; then up=up; else up=down; fi
+  printf 'link set dev %s %s\n' "$1" "mtu $mtu" "$1" "$up" >>"$guard/before"
+  leased=$(ip -o address show dev "$1" scope global dynamic)
+  routes=$(ip -o route show table all dev "$1")
+  {
+    printf '%s\n' "$leased" | sed -nE "s/.* inet6? ([^ ]*) .*(valid_lft [0-9]+)sec (preferred_lft [0-9]+)sec.*/address add \1 dev $1 \2 \3/p"
+    # A gateway needs the route to its network first.
+    for order in '/ via /d' '/ via /!d'; do
+      printf '%s\n' "$routes" | sed -E "/^$| proto kernel/d; $order; s/ (linkdown|dead)//; s/(expires [0-9]+)sec/\1/; s/.*/route add & dev $1/"
+    done
+  } >>"$guard/after"
 }
 
 disarm_guard() {
@@ -82,13 +106,20 @@ restore() {
   if echo "$state" >"$guard/new" && sync "$guard/new"; then mv "$guard/new" "$guard/state"; fi
 }
 
-# All is tried, whatever fails. Addresses first: they take no room on a disk.
+# All is tried, whatever fails. The network first: it needs little room on a disk.
 put_back() {
   code=0
+  if [ -e "$guard/rows" ]; then
+    xargs -d '\n' -a "$guard/rows" ovs-vsctl --retry -t 60 && sync /etc/openvswitch/conf.db || code=1
+  fi
+  # These two lists fail for what is already in place.
+  [ ! -e "$guard/before" ] || ip -force -batch "$guard/before" 2>/dev/null || true
   for kept in "$guard"/links/*; do
     [ ! -e "$kept" ] || put_addresses_back "${kept##*/}" || code=1
   done
+  [ ! -e "$guard/after" ] || ip -force -batch "$guard/after" 2>/dev/null || true
   read -r unit ran enabled <"$guard/unit"
+  rm -f "/run/$unit.outdated"
   if [ -e "/etc/systemd/system/$unit" ] || [ -e "/lib/systemd/system/$unit" ]; then
     [ "$ran" = active ] || systemctl stop -- "$unit" || code=1
     [ "$enabled" = enabled ] || systemctl --quiet --no-reload disable -- "$unit" || code=1
@@ -114,4 +145,7 @@ put_addresses_back() {
   addresses_of "$1" | cmp -s - "$guard/links/$1" || { echo "the addresses of $1 could not be restored"; return 1; }
 }
 
-addresses_of() { ip -o address show dev "$1" scope global permanent 2>/dev/null | awk '{ print $4 }' | LC_ALL=C sort; }
+addresses_of() {
+  listed=$(ip -o address show dev "$1" scope global permanent) || return
+  printf '%s' "$listed" | awk '{ print $4 }' | LC_ALL=C sort
+}

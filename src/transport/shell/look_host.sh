@@ -36,6 +36,9 @@ look_at_host() {
   # shellcheck disable=SC2154  # host_link.cc sets it
   printf 'ssh=%s\n' "$kiln_ssh_connection"
   printf 'links=%s\n' "$(ip -j addr)"
+  # `ip -d` would tell the kinds too, but some releases print invalid JSON for tunnels.
+  echo kinds= /sys/class/net/*/bridge /sys/class/net/*/bonding
+  [ ! -d /proc/net/vlan ] || printf 'vlans=%s\n' "$(ip -j -d link show type vlan)"
 }
 
 # known FILE NAME   its first line
