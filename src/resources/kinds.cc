@@ -236,7 +236,10 @@ std::vector<Kind> kinds_by_hand() {
                 "brings up the port and the address and announces the address to its neighbours; its udev "
                 "rule; the veth pair to a Linux bridge.",
        .make = make_bridges,
-       .marks_on = [](const HostName& node) { return std::vector<Probe>{{node, bridges_look()}}; },
+       .marks_on =
+           [](const HostName& node) {
+             return std::vector<Probe>{{node, bridges_look()}, {node, interfaces_look()}};
+           },
        .no_loss = [](const ResourceId& id) { return id.own_name() == kIntegrationBridge; },
        .telling = {"port", "address"}},
       {.name = kChassisKind,

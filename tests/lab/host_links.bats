@@ -39,7 +39,7 @@ tunnels_work() { eventually 90 ping_works n1 vm1 172.16.255.22; }
 
 @test "the unit of be525148 is a note, and its update restarts nothing and loses no packet" {
   unit=/etc/systemd/system/kiln-bridge-br-phys.service
-  on n2 sh -c "sed -i '/^StartLimit/d; s|^ExecStart=-/usr/sbin/ip|ExecStart=/usr/sbin/ip|' $unit
+  on n2 sh -c "sed -i '/^StartLimit/d; /cd .proc/d; s|^ExecStart=-/usr/sbin/ip|ExecStart=/usr/sbin/ip|' $unit
     rm /etc/udev/rules.d/99-kiln-bridge-br-phys.rules; systemctl daemon-reload"
   started=$(on n2 systemctl show -P InvocationID "${unit##*/}")
   run -0 kiln status "$file"
@@ -60,7 +60,7 @@ tunnels_work() { eventually 90 ping_works n1 vm1 172.16.255.22; }
   run -0 apply
   on n2 sh -c 'ip link delete late0; systemctl restart ovs-vswitchd'
   eventually 30 on n2 sh -c 'ip address show dev br-late up | grep 10.98.0.2/24'
-  on n2 systemctl is-active kiln-bridge-br-late.service
+  eventually 30 on n2 systemctl is-active kiln-bridge-br-late.service
   cp base.toml "$file"
   run -0 apply
   on n2 test ! -e /etc/udev/rules.d/99-kiln-bridge-br-late.rules
@@ -100,14 +100,15 @@ is_present() { # PROTOCOL   the outside gets an answer from n2 through br-ex
 }
 
 @test "a renamed bridge gets its port and address back if kiln is killed in between" {
+  hang=/run/systemd/system/kiln-bridge-br-new.service.d
   tunnels_work
   sed -i 's/^\[nodes.n2.bridges.br-phys\]/[nodes.n2.bridges.br-new]/' "$file"
-  # Open vSwitch stands still, so the step cannot get beyond its transaction.
-  on n2 pkill -STOP -x ovs-vswitchd
+  # The unit of the new bridge hangs before it sets the address.
+  on n2 sh -c 'mkdir "$0"; printf "[Service]\nExecStartPre=/bin/sleep 600\n" > "$0/hang.conf"' "$hang"
   "$KILN" apply "$file" --auto-approve > log 2>&1 &
-  eventually 90 on n2 ovs-vsctl br-exists br-new
+  eventually 90 on n2 pgrep -f '^/bin/sleep 600'
   kill -KILL $!
-  on n2 sh -c 'pkill -CONT -x ovs-vswitchd'
+  on n2 rm -r "$hang"
   eventually 90 on n2 grep -x restored /var/lib/kiln/guard/state
   [ "$(on n2 ovs-vsctl port-to-br eth1)" = br-phys ]
   tunnels_work

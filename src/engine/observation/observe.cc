@@ -8,6 +8,7 @@
 #include "engine/observation/look.h"
 #include "health/tunnel_summary.h"
 #include "model/silence.h"
+#include "resources/ovs/unwanted_bridge.h"
 #include "resources/rows/global_marks.h"
 
 namespace kiln::engine {
@@ -77,6 +78,9 @@ Facts observe_with(const Desired& desired, const std::vector<Probe>& probes, Sea
     announcer.say(host, Looking{.host = host, .done = false, .problem = {}});
     Facts found = seams.transport.look(host, looks, limits.look_timeout);
     announcer.say(host, Looking{.host = host, .done = true, .problem = why_silent(found, host)});
+    if (const std::vector<Look> more = resources::unread_units(found, host, desired.cluster.name);
+        !more.empty())
+      found.merge(seams.transport.look(host, more, limits.look_timeout));
     health::summarise_tunnels(found, host);
     const std::lock_guard lock(mutex);
     facts.merge(std::move(found));

@@ -124,6 +124,7 @@ TEST(Bridge, its_unit_lives_and_dies_with_the_switch_daemon) {
             "[Unit]\nDescription=kiln: address of bridge br-phys\n"
             "After=ovs-vswitchd.service\nBindsTo=ovs-vswitchd.service\nStartLimitIntervalSec=0\n\n"
             "[Service]\nType=oneshot\nRemainAfterExit=yes\n"
+            "ExecStart=-/bin/sh -c 'cd /proc/sys/net; echo 1 >ipv4/conf/eth2/arp_ignore'\n"
             "ExecStart=-/usr/sbin/ip link set dev eth2 up\n"
             "ExecStart=/usr/sbin/ip link set dev br-phys up\n"
             "ExecStart=/usr/sbin/ip address replace 10.0.1.11/24 dev br-phys\n" +

@@ -40,6 +40,10 @@ std::string sysctl_line(const std::string& commands) {
   return "ExecStart=-/bin/sh -c 'cd /proc/sys/net; " + commands + "'\n";
 }
 
+std::string own_arp_line(const std::string& link) {
+  return sysctl_line("echo 1 >ipv4/conf/" + link + "/arp_ignore");
+}
+
 /// On a link without an IPv4 address, any rp_filter drops all packets.
 std::string isolation_line(const std::string& link) {
   return sysctl_line(fmt::format(
@@ -92,7 +96,7 @@ std::string join_lines(const BridgeUnit& unit) {
   // The userspace datapath would forward the host's packets without their checksums.
   if (bridge.datapath == "netdev") lines += "ExecStart=-/usr/sbin/ethtool -K " + pair.member + " tx off\n";
   // The bridge shares a network with the host's other addresses, and must not answer ARP for them.
-  if (!unit.isolates) lines += sysctl_line("echo 1 >ipv4/conf/" + bridge.name + "/arp_ignore");
+  if (!unit.isolates) lines += own_arp_line(bridge.name);
   return lines + link_up_line(pair.member, true) + link_up_line(pair.port, true);
 }
 
@@ -113,8 +117,10 @@ std::string BridgeUnit::text() const {
     commands += sysctl_line("echo 0 >ipv6/conf/" + bridge.name + "/disable_ipv6");
   // An interface may not exist yet, and must not keep the address or the other interfaces down.
   for (const std::string& interface : joins ? std::set<std::string>() : sorted_interfaces(bridge)) {
-    // With the userspace datapath, the host still receives the frames of the interface.
-    if (isolates && bridge.datapath == "netdev" && !bridge.of_bgp) commands += isolation_line(interface);
+    // With the userspace datapath, the host still receives the frames of the interface. It would answer ARP
+    // for the bridge's address with the wrong MAC address.
+    if (bridge.datapath == "netdev" && !bridge.of_bgp && adopted_with.empty())
+      commands += isolates ? isolation_line(interface) : own_arp_line(interface);
     commands += link_up_line(interface, true);
   }
   if (joins) commands += join_lines(*this);

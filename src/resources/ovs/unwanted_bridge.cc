@@ -47,9 +47,11 @@ class UnwantedBridge : public Resource {
   }
 
   std::vector<Probe> probes() const override {
-    return {{host(), bridges_look()},        {host(), ports_look()},
-            {host(), interfaces_look()},     {host(), FileLook{unit_path(bridge_unit(name_))}},
-            {host(), UnitLook{kSwitchUnit}}, {host(), HostLook{}}};
+    return {{host(), bridges_look()},
+            {host(), ports_look()},
+            {host(), interfaces_look()},
+            {host(), UnitLook{kSwitchUnit}},
+            {host(), HostLook{}}};
   }
   std::optional<State> wanted() const override { return std::nullopt; }
 
@@ -186,8 +188,23 @@ bool is_adopted(const Context& context, const HostName& host, const std::string&
                    row_uuid(context.mark(bridge_id(host, bridge))));
 }
 
+std::vector<Look> unread_units(const Facts& facts, const HostName& host, const std::string& cluster) {
+  std::vector<Look> looks;
+  if (const auto* rows = facts.seen<RowsSeen>(host, bridges_look()))
+    for (const auto& [name, uuid] : rows->names()) {
+      const ovsdb::Row& row = rows->rows().at(uuid);
+      const FileLook unit{unit_path(bridge_unit(name))};
+      if (name != kIntegrationBridge && is_of(row, cluster) && !facts.all().contains({host, unit}) &&
+          uuid != row_uuid(column(row, "external_ids").at(kOwnerKey).value_or("")))
+        looks.emplace_back(unit);
+    }
+  return looks;
+}
+
 bool outlives_configuration(const Context& context, const NodeSpec& node, const std::string& bridge) {
-  if (!is_adopted(context, node.name, bridge)) return false;
+  if (!is_adopted(context, node.name, bridge) ||
+      context.facts.unknown(node.name, FileLook{unit_path(bridge_unit(bridge))}))
+    return false;
   const HostLinks links(context.facts, node.name);
   return std::ranges::any_of(links.cut_by(links.without(bridge)), [&](const HeldAddress& one) {
     return (one.ip() == links.ssh_address() || one.ip() == node.address) &&

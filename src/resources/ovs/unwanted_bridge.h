@@ -32,6 +32,8 @@ bool hands_over(const Facts& facts, const HostName& host, const Uuid& bridge, co
 std::map<std::string, Uuid> unwanted_bridges(const Context& context, const NodeSpec& node);
 /// True if the bridge exists and kiln has not created it.
 bool is_adopted(const Context& context, const HostName& host, const std::string& bridge);
+/// The units of adopted bridges that the facts lack, because only the bridge's row tells their names.
+std::vector<Look> unread_units(const Facts& facts, const HostName& host, const std::string& cluster);
 /// True for an adopted bridge through which the node is reached. It stays when it leaves the configuration.
 bool outlives_configuration(const Context& context, const NodeSpec& node, const std::string& bridge);
 

@@ -5,7 +5,6 @@
 await_switch() {
   next=$(ovs-vsctl -t 10 get Open_vSwitch . next_cfg)
   ovs-vsctl -t 20 set Open_vSwitch . "next_cfg=$((next + 1))"
-  ovs-appctl -T 10 revalidator/wait >/dev/null 2>&1 || true
 }
 
 # remove_link LINK
