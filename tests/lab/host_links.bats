@@ -156,8 +156,9 @@ networkd() { # FILE LINE...
   sed -i 's/bridges.br-ex\]/bridges.br-lan]/' "$file"
   run -0 apply
   eventually 60 ping_works n2 vm3 "$(address n1)"
-  run -0 kiln import "$file"
-  shows 'port = "vmbr0"'
+  run -0 kiln import --ssh-known-hosts "$(lab path)/known_hosts" --ssh-identity "$(lab path)/key" \
+    --host "$(address n1)" --host "$ssh_address" imported.toml
+  grep 'port = "vmbr0"' imported.toml
 
   cp base.toml "$file"
   run -0 apply --allow-delete 10
@@ -170,11 +171,13 @@ networkd() { # FILE LINE...
 
 @test "a bond that cuts off an adopted bridge with the SSH address is rolled back" {
   # The userspace datapath would forward the packets of the local machine without their checksums.
-  ip netns exec "$(< switch)" ethtool -K n2-mgmt tx off
+  ip netns exec "$(< switch)" ethtool -K n2-mgmt tx off > /dev/null
   on n2 sh -ec 'systemctl stop systemd-networkd.socket systemd-networkd; ip address flush dev eth0
     sysctl -q net.ipv4.conf.eth0.arp_ignore=1 net.ipv4.conf.eth0.rp_filter=1
     ovs-vsctl add-br br0 -- set Bridge br0 datapath_type=netdev -- add-port br0 eth0 other_config:note="a b"
     ip link set br0 up; ip address add "$0/25" dev br0; ip route add default via "${0%.*}.126"' "$ssh_address"
+  ip neighbour flush to "$ssh_address"
+  eventually 60 lab ssh n2 true
   bridge br0 'port = "eth0"'
   run -0 apply
   before=$(rows_of br0; on n2 ip route)
