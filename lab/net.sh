@@ -126,6 +126,8 @@ net_taps() {
     card=${card%@*}
     printf '%s\n' "link add br-$card up type bridge mcast_snooping 0" "tuntap add tap-$card mode tap" \
       "link set tap-$card up master br-$card" "link set $card address 0e${address#??} up master br-$card" | ip -n "$id-$1" -batch -
+    # A wire carries finished packets. The userspace datapath of a container would drop those with an offloaded checksum.
+    ! has_ifupdown "$1" || ip netns exec "$id-$1" chroot "$(<"$dir/nodes/$1/base")/root" ethtool -K "$card" tx off > /dev/null
     echo "$card $address"
   done < <(ip -n "$id-$1" -br link show type veth | sort) > "$dir/nodes/$1/taps"
 }
