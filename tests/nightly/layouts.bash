@@ -87,7 +87,7 @@ site_reset() {
 # Removes the layout's bridges with kiln. The host stays reachable, and the next test can use it.
 remove_layout() {
   base_configuration
-  apply --allow-loss '*'
+  apply --allow-loss '*' --allow-delete 100
   lab ssh n2 true
   [ "$(manager_files)" = "$files_before" ]
   rm "$BATS_FILE_TMPDIR/spoilt"
