@@ -14,7 +14,8 @@ kiln_layer(resources RANK 5
     host/mark.cc host/modes.cc host/openvswitch_package.cc host/own_certificate.cc host/package_files.cc
     host/packages.cc host/tls_checks.cc host/trust.cc
     nb/api_sequence.cc nb/deployment.cc nb/global_options.cc nb/overlay_networks.cc nb/roster.cc nb/rows.cc
-    ovs/bridge.cc ovs/bridge_ports.cc ovs/bridge_unit.cc ovs/host_links.cc ovs/chassis.cc
+    ovs/bridge.cc ovs/bridge_ports.cc ovs/bridge_steps.cc ovs/bridge_unit.cc
+    ovs/host_links.cc ovs/chassis.cc
     ovs/chassis_options.cc ovs/cms_options.cc
     ovs/openvswitch.cc ovs/plugged.cc ovs/port_columns.cc ovs/port_move.cc ovs/reopen_link.cc
     ovs/shared_list.cc ovs/stopped_guests.cc ovs/unwanted_bridge.cc ovs/unwanted_chassis.cc

@@ -47,7 +47,7 @@ std::vector<Kind> kinds_by_hand() {
        .ids = "guard/NODE",
        .what = "A timer that rolls back a step if the step makes its host unreachable. It exists only during "
                "that step, and is left behind if kiln is killed meanwhile.",
-       .from = "`[nodes.NAME.bridges.NAME] address`, `[firewall]`",
+       .from = "`[nodes.NAME.bridges.NAME]`, `[firewall]`",
        .holds = "`/var/lib/kiln/guard`; unit `kiln-guard`.",
        .make = make_guards,
        .marks_on = [](const HostName& node) { return std::vector<Probe>{{node, FileLook{kGuardPath}}}; },

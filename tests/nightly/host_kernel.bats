@@ -36,7 +36,7 @@ EOF
 
   on n2 ip link add eth1.100 link eth1 up type vlan id 100
   run ! uplink_works 2
-  run -2 kiln status "$file"
+  run -1 kiln status "$file"
   shows "the VLAN link eth1.100 on n2"
   run -2 kiln doctor "$file"
   shows "answers, but Open vSwitch does not get the answers"

@@ -113,15 +113,19 @@ void check_vlan_links(Report& report, const Row& port, const std::set<std::strin
   for (const std::string& name : users) {
     const auto chassis = report.environment->chassis.find(name);
     if (chassis == report.environment->chassis.end() || chassis->second.is_excused) continue;
-    if (const std::string link = chassis->second.diverting_link(port); !link.empty())
-      report.problem(
-          "vlan-taken-by-host", port, "tag",
-          fmt::format("the VLAN link {} on {} receives the frames of VLAN {} of physnet {}, so Open "
-                      "vSwitch gets none of them",
-                      link, name, vlan_of(port), physnet_of(port)),
-          fmt::format("delete {0} from the network setup of {1}, use another VLAN, or make {0} the "
-                      "`port` of a bridge and omit `vlan`",
-                      link, name));
+    const std::string link = chassis->second.diverting_link(port);
+    if (link.empty()) continue;
+    const std::string fix = fmt::format(
+        "delete {0} from the network setup of {1}, use another VLAN, or make {0} the `port` of a bridge and "
+        "omit `vlan`",
+        link, name);
+    report
+        .problem("vlan-taken-by-host", port, "tag",
+                 fmt::format("the VLAN link {} on {} receives the frames of VLAN {} of physnet {}, so Open "
+                             "vSwitch gets none of them",
+                             link, name, vlan_of(port), physnet_of(port)),
+                 fix)
+        .advise(fix);
   }
 }
 

@@ -8,6 +8,7 @@
 #include "resources/kinds.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/bridge_ports.h"
+#include "resources/ovs/bridge_steps.h"
 #include "resources/ovs/bridge_unit.h"
 #include "resources/ovs/chassis_options.h"
 #include "resources/ovs/host_links.h"

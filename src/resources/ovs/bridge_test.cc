@@ -187,6 +187,7 @@ TEST(Bridge, a_port_that_the_file_no_longer_has_goes_and_that_of_others_stays) {
       << bench.steps(kId);
   bench.desired.nodes["n1"].bridges["br-phys"].port.clear();
   bench.put_files(kId);
+  bench.lack("n1", kRule);
   EXPECT_EQ(bench.verdict(kId), "port: eth1 -> not wanted\n");
   EXPECT_TRUE(
       bench.steps(kId).starts_with("bridge/n1/br-phys:rows (risk data-plane)\n"
@@ -454,6 +455,8 @@ TEST(Bridge, an_adopted_one_with_the_ssh_address_keeps_its_settings_and_outlives
       << bench.steps(kId);
   bench.placement.services["n1"] = {"central"};
   bench.see("n1", FileLook{kSwitchMarkPath}, file(""));
+  for (const char* unit : {"openvswitch-switch.service", "ovsdb-server.service"})
+    bench.see("n1", UnitLook{unit}, running());
   EXPECT_TRUE(bench.verdict({"openvswitch", "n1"}).ends_with("so Open vSwitch keeps running"));
 }
 
@@ -485,7 +488,7 @@ TEST(Bridge, takes_port_and_address_over_from_the_one_that_it_was) {
   Bench bench = renamed();
   const ResourceId old{"bridge", "n1/br-old"};
   const std::string steps = bench.steps(kId);
-  EXPECT_TRUE(steps.starts_with("bridge/n1/br-phys:rows (risk data-plane)\n")) << steps;
+  EXPECT_TRUE(steps.starts_with("bridge/n1/br-phys:rows (risk data-plane, pool guard/n1)\n")) << steps;
   EXPECT_NE(steps.find("    mutate Bridge #5: ports delete #7\n" + std::string(kInsertPort)),
             std::string::npos)
       << steps;

@@ -17,6 +17,7 @@ void see_ports(Bench& bench, ovsdb::Table more = {}) {
   std::vector<ovsdb::Atom> all;
   for (const auto& [uuid, port] : more) all.emplace_back(uuid);
   bench.see_rows("n2", Database::open_vswitch, "Port", more);
+  bench.see_rows("n2", Database::open_vswitch, "Interface", {});
   bench.see_rows("n2", Database::open_vswitch, "Bridge",
                  {{row(3),
                    {{"name", "br-int"},

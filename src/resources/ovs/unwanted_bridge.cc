@@ -7,6 +7,7 @@
 #include "resources/daemon_status.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/bridge_ports.h"
+#include "resources/ovs/bridge_steps.h"
 #include "resources/ovs/bridge_unit.h"
 #include "resources/ovs/plugged.h"
 #include "resources/ovs/rows.h"
@@ -222,31 +223,6 @@ HostLinks planned_links(const Context& context, const NodeSpec& node,
     if ((!changes || changes(name)) && !outlives_configuration(context, node, name))
       links = links.without(name);
   return links;
-}
-
-std::string why_way_in_stays(const HeldAddress& address, const HostName& host) {
-  return address.address + " on " + address.link + " is the address at which kiln reaches " + host +
-         ": give the node a different address first";
-}
-
-std::vector<Action> remove_unused_pairs(const HostLinks& now, const std::string& bridge,
-                                        const HostLinks& later) {
-  std::vector<Action> actions;
-  for (const std::string& nic : now.nics_of(bridge))
-    if (const LinkSeen* link = now.find(nic);
-        link && JoinLinks::are(nic, link->lower) && !later.is_taken(nic))
-      actions.emplace_back(RemoveLink{nic});
-  return actions;
-}
-
-void guard_bridge(Step& step, const std::string& bridge, const std::vector<std::string>& links,
-                  const HostLinks& now) {
-  std::set<std::string> all = now.nics_of(bridge);
-  all.insert(links.begin(), links.end());
-  all.insert(bridge);
-  arm(step, {.unit = bridge_unit(bridge),
-             .files = {unit_path(bridge_unit(bridge)), bridge_rule_look(bridge).path},
-             .links = now.with_uppers({all.begin(), all.end()})});
 }
 
 void make_unwanted_bridges(const Context& context, Resources& resources) {

@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "model/plan.h"
 #include "resources/context.h"
 #include "resources/ovs/host_links.h"
 
@@ -41,15 +40,6 @@ bool outlives_configuration(const Context& context, const NodeSpec& node, const 
 /// are.
 HostLinks planned_links(const Context& context, const NodeSpec& node,
                         const std::function<bool(const std::string&)>& changes = {});
-
-/// The refusal of a step that would take the SSH address away.
-std::string why_way_in_stays(const HeldAddress& address, const HostName& host);
-/// Deletes the veth pairs of a bridge that no bridge has in `later`.
-std::vector<Action> remove_unused_pairs(const HostLinks& now, const std::string& bridge,
-                                        const HostLinks& later);
-/// Arms a guard that restores the bridge's unit, its links, these other links, and the links on top of them.
-void guard_bridge(Step& step, const std::string& bridge, const std::vector<std::string>& links,
-                  const HostLinks& now);
 
 void make_unwanted_bridges(const Context& context, Resources& resources);
 
