@@ -10,6 +10,7 @@
 #include "network/rules.h"
 #include "resources/bgp/bgp.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/bridge_ports.h"
 #include "resources/ovs/host_links.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/shared_list.h"
@@ -72,6 +73,21 @@ class PortCheck {
           .help = "remove the address from `" + port +
                   "` in the host's network configuration; to keep it, make it the bridge's `address`";
     }
+  }
+
+  void warn_of_boot(const BridgeSpec& bridge) {
+    const std::vector<std::string> wanted = links_.plugged(bridge).interfaces();
+    const std::set<std::string> now = links_.nics_of(bridge.name);
+    const bool adds_port =
+        std::ranges::any_of(wanted, [&](const std::string& one) { return !now.contains(one); });
+    const bool sets_mtu =
+        bridge.mtu && bridge.mtu != resources::managed_mtu(context_.facts, node_.name, bridge.name);
+    if ((!adds_port && !sets_mtu) || !resources::outlives_configuration(context_, node_, bridge.name)) return;
+    diags_
+        .warning("bridge-of-host-setup", bridge.places.at(adds_port ? bridge.interfaces_key() : "mtu"),
+                 "the network setup of " + node_.name + " may create `" + bridge.name +
+                     "` again at boot, without this change")
+        .help = "make the same change in the host's network setup";
   }
 
  private:
@@ -192,8 +208,10 @@ void check_bridge_ports(const Context& context, const NodeSpec& node, Diags& dia
   const auto* host = context.facts.seen<HostSeen>(node.name, HostLook{});
   if (host == nullptr || node.bridges.empty()) return;
   PortCheck ports(context, node, *host, diags);
-  for (const auto& [name, bridge] : node.bridges)
+  for (const auto& [name, bridge] : node.bridges) {
     for (const std::string& port : bridge.interfaces()) ports.check(bridge, port);
+    ports.warn_of_boot(bridge);
+  }
 }
 
 DivertedVlans diverted_vlans(const Context& context, const NodeSpec& node, bool as_configured) {

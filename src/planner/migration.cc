@@ -269,6 +269,10 @@ void migrate_step(Step& step, const std::vector<Step>& current, const std::vecto
   }
   if (const auto live = std::ranges::find(current, step.id, &Step::id); live != current.end())
     update_bridge_step(step, *live);
+  else if (step.id.starts_with("bridge/") && std::ranges::any_of(current, [&](const Step& one) {
+             return one.armed() != nullptr && one.id.ends_with(":rows") && step.id.ends_with(":address");
+           }))
+    step.actions.clear();  // the guarded step before it has them now
   Transact* transact = only_transaction(step);
   if (transact == nullptr) return;
   RowMigration rows(current);

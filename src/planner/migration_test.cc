@@ -57,6 +57,8 @@ TEST(Migration, adds_the_guard_of_a_bridge_only_to_the_same_rows) {
   EXPECT_EQ(after_migration(saved, current), current);
   saved.actions = step_writing({ovsdb::Delete{"Bridge", {}}}).actions;
   EXPECT_EQ(after_migration(saved, current), saved);
+  saved.id = "bridge/n1/br0:address";
+  EXPECT_TRUE(after_migration(saved, current).actions.empty());
 }
 
 TEST(Migration, moves_the_bridge_mappings_with_their_port) {

@@ -175,7 +175,8 @@ networkd() { # FILE LINE...
   on n2 sh -ec 'systemctl stop systemd-networkd.socket systemd-networkd; ip address flush dev eth0
     sysctl -q net.ipv4.conf.eth0.arp_ignore=1 net.ipv4.conf.eth0.rp_filter=1
     ovs-vsctl add-br br0 -- set Bridge br0 datapath_type=netdev -- add-port br0 eth0 other_config:note="a b"
-    ip link set br0 up; ip address add "$0/25" dev br0; ip route add default via "${0%.*}.126"' "$ssh_address"
+    ip link set br0 up; ip address add "$0/25" dev br0; ip route add default via "${0%.*}.126"
+    ip address add 198.51.100.5 peer 198.51.100.1/32 dev br0; ip address add 192.0.2.5/24 metric 500 dev br0' "$ssh_address"
   ip neighbour flush to "$ssh_address"
   eventually 60 lab ssh n2 true
   bridge br0 'port = "eth0"'
@@ -184,7 +185,7 @@ networkd() { # FILE LINE...
 
   bridge br0 'bond = { interfaces = ["eth0", "eth2"], mode = "balance-tcp", lacp = "active" }' 'mtu = 1400'
   run -8 apply
-  shows "update bridge br0 (rolled back if the host becomes unreachable)*n2 rolled the step back and is reachable"
+  shows "bridge-of-host-setup*update bridge br0 (rolled back if the host becomes unreachable)*n2 rolled the step back and is reachable"
   [ "$(rows_of br0; on n2 ip route)" = "$before" ]
   [ "$(sysfs eth0/mtu; sysfs br0/mtu)" = $'1500\n1500' ]
   bridge br0 'port = "eth0"'
@@ -192,7 +193,7 @@ networkd() { # FILE LINE...
 
   bridge br0
   run -0 apply
-  shows "remove kiln-bridge-br0.service"
+  shows "update kiln-bridge-br0.service"
   cp base.toml "$file"
   run -0 apply
   shows "stop managing bridge br0"

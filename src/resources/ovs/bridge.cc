@@ -45,11 +45,19 @@ class Bridge : public Resource {
         switch_stopped_(is_switch_stopped(context, node.name)),
         unit_{.bridge = std::move(spec), .header = file_header(cluster_, id().text())} {
     unit_.joins = links_.joins(unit_.bridge);
-    if (is_adopted(context, host(), spec_.name)) unit_.adopted_with = mark_;
+    if (!integration) pairs_ = remove_unused_pairs(links_, spec_.name, planned_links(context, node));
+    if (!integration && is_adopted(context, host(), spec_.name)) unit_.adopted_with = mark_;
     unit_.isolates = isolates(context.facts);
     const FileSeen* file = unit_file(context.facts);
-    has_earlier_unit_ = file != nullptr && unit_.is_earlier_text(file->content);
-    keeps_unit_ = has_earlier_unit_ && context.desired.defaults_version < kTolerantUnits;
+    restores_mark_ =
+        !unit_.adopted_with.empty() && (adopts_ || (file != nullptr && file->content == unit_.text()));
+    const ovsdb::Row* own = row_named(context.facts, host(), bridges_look(), spec_.name);
+    // Earlier releases wrote no unit that only restores the mark.
+    has_earlier_unit_ = file != nullptr
+                            ? unit_.is_earlier_text(file->content)
+                            : needs_unit() && spec_.address.empty() && !has_port() && is_of(*own, cluster_);
+    const bool is_unattended = context.options.keeps_leftover_flows;
+    keeps_unit_ = has_earlier_unit_ && (is_unattended || context.desired.defaults_version < kTolerantUnits);
     needs_.push_back({openvswitch_id(host()), "Open vSwitch must be running to create the bridge"});
     if (changes_after_drain(node, spec_))
       needs_.push_back({chassis_id(host()), "the gateways move away first", true});
@@ -134,15 +142,16 @@ class Bridge : public Resource {
     if (needs_unit() || unit_file(facts)) {
       if (const std::string address = address_seen(facts); !address.empty()) state["address"] = address;
       add_unit_seen(facts, host(), unit(), state);
-      add_unit_file_seen(facts, host(), unit(), keeps_unit_ ? unit_file(facts)->content : unit_.text(),
-                         state);
+      add_unit_file_seen(facts, host(), unit(), unit_.text(), state);
       if (const std::string joined = links_.joined_by(spec_.port); !joined.empty()) state[kJoinedTo] = joined;
     }
     if (!integration_) add_file_seen(facts, host(), rule().path, unit_.rule(), state);
     if (has_earlier_unit_) {
-      const std::string value = keeps_unit_ ? "current" : kFromEarlierRelease;
-      if (!keeps_unit_) state[unit_path(unit())] = value;
-      if (has_port()) state.try_emplace(rule().path, value);
+      std::vector<std::string> outdated{unit_path(unit())};
+      if (has_port() && !state.contains(rule().path)) outdated.push_back(rule().path);
+      if (!unit_file(facts)) outdated.insert(outdated.end(), {unit(), at_boot(unit())});
+      for (const std::string& path : outdated)
+        state[path] = keeps_unit_ ? wanted()->at(path) : AttributeValue(std::string(kFromEarlierRelease));
     }
     return state.empty() ? Observation(Absent{}) : Observation(state);
   }
@@ -154,6 +163,8 @@ class Bridge : public Resource {
       Step update = make_step(change, "files", "update the unit of " + spec_.name + " for the next boot");
       update.actions = write_files(change, facts);
       update.actions.push_back(RemoveFile{outdated_look(unit()).path});
+      if (change.touches(unit()))
+        append(update.actions, {UnitAction{unit(), UnitVerb::enable}, UnitAction{unit(), UnitVerb::start}});
       steps.push_back(std::move(update));
       return steps;
     }
@@ -170,7 +181,7 @@ class Bridge : public Resource {
         cut && (cut->link != spec_.name || !change.touches("datapath_type")))
       return fail(ErrorCode::precondition, why_way_in_stays(*cut, host()));
     Step address = address_step(change, facts);
-    const bool is_below_ssh = links_.is_below(links_.ssh_address(), unit_.bridge);
+    const bool is_below_ssh = links_.may_carry_ssh(unit_.bridge);
     // An address that changes bridges works on neither until both steps are done.
     const bool moves_address = !holders.empty() && !before_.empty() && !spec_.address.empty();
     if (!rows.actions.empty() && (is_below_ssh || moves_address)) {
@@ -199,7 +210,9 @@ class Bridge : public Resource {
     return facts.seen<RowsSeen>(host(), ports_look())->rows().at(port);
   }
   /// Nobody else brings its links up: not when they are made, and not after a reboot.
-  bool needs_unit() const { return !integration_ && (!spec_.address.empty() || has_port()); }
+  bool needs_unit() const {
+    return !integration_ && (!spec_.address.empty() || has_port() || restores_mark_);
+  }
   std::string unit() const { return bridge_unit(spec_.name); }
 
   FileLook rule() const { return bridge_rule_look(spec_.name); }
@@ -330,8 +343,7 @@ class Bridge : public Resource {
     transaction.insert(transaction.end(), mappings_.begin(), mappings_.end());
     const bool told = !transaction.empty();
     // A pair goes before its row, by which the next run would find it.
-    if (change.touches("port"))
-      step.actions = remove_unused_pairs(links_, spec_.name, links_.with(unit_.bridge));
+    if (change.touches("port")) step.actions = pairs_;
     if (told) step.actions.push_back(Transact{Database::open_vswitch, std::move(transaction)});
     // The rows may be there and the daemon not have made the link yet, if kiln was killed in between.
     if (told || (needs_unit() && !has_link(facts)))
@@ -482,6 +494,7 @@ class Bridge : public Resource {
     if (!spec_.address.empty()) return "set the address of " + spec_.name;
     if (!old.empty()) return "remove the address of " + spec_.name;
     if (!needs_unit()) return "remove " + unit();
+    if (!has_port()) return "update " + unit();
     if (unit_.joins) return "join " + spec_.name + " to " + unit_.bridge.port;
     return "bring up " + join(spec_.interfaces(), " and ") + " on " + spec_.name;
   }
@@ -532,6 +545,8 @@ class Bridge : public Resource {
   bool adopts_;
   bool switch_stopped_;  ///< the bridge may exist, but its rows cannot be read
   BridgeUnit unit_;
+  std::vector<Action> pairs_;  ///< delete the veth pairs that it no longer needs
+  bool restores_mark_ = false;
   bool has_earlier_unit_ = false;
   bool keeps_unit_ = false;          ///< the watcher and earlier saved plans leave that unit as it is
   std::vector<std::string> before_;  ///< bridges out of the file that have its port or address

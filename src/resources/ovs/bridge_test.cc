@@ -73,6 +73,7 @@ Bench with_port(const std::string& column, const ovsdb::Value& value) {
   bench.see_rows("n1", Database::open_vswitch, "Port",
                  {{row(2), {{"name", "br-phys"}, {"external_ids", mark}}},
                   {row(3), {{"name", "eth2"}, {"external_ids", mark}, {column, value}}}});
+  bench.put_files(kId);
   return bench;
 }
 Bench with_bridge(const std::string& column, const ovsdb::Value& value) {
@@ -164,6 +165,7 @@ Bench with_marked_ports(const std::vector<std::string>& names) {
   bridge["ports"] = ovsdb::Value::set(uuids);
   bench.see_rows("n1", Database::open_vswitch, "Bridge", {{row(1), bridge}});
   bench.see_rows("n1", Database::open_vswitch, "Port", ports);
+  bench.put_files(kId);
   return bench;
 }
 
@@ -526,6 +528,21 @@ TEST(Bridge, without_address_and_port_needs_no_unit) {
   EXPECT_EQ(bench.verdict(kId), "as wanted");
 }
 
+TEST(Bridge, an_adopted_one_gets_a_unit_that_restores_its_mark_at_boot) {
+  Bench bench = nothing();
+  BridgeSpec& spec = bench.desired.nodes["n1"].bridges["br-phys"];
+  spec.address = spec.port = "";
+  bench.desired.cluster.adopt = true;
+  bench.see_rows("n1", Database::open_vswitch, "Bridge", {{row(1), br_phys()}});
+  bench.see_rows("n1", Database::open_vswitch, "Port", {});
+  EXPECT_EQ(bench.planned(kId).at(0).risk, Risk::none);
+  const std::string text = bench.written(kId, kUnitFile.path);
+  EXPECT_TRUE(text.contains("br-set-external-id br-phys kiln-owner " + kMark));
+  EXPECT_FALSE(text.contains("ip link"));
+  bench.desired.options.keeps_leftover_flows = true;  // as the watcher does
+  EXPECT_EQ(bench.verdict(kId), "as wanted");
+}
+
 TEST(Bridge, is_unknown_while_any_fact_is) {
   Bench bench = as_wanted();
   bench.expect_unknown_for_each_probe(kId);
@@ -548,6 +565,7 @@ TEST(Bridge, what_is_set_on_its_ports_is_put_back) {
   // On a port that was there before kiln it is its owner's.
   bench.see_rows("n1", Database::open_vswitch, "Port",
                  {{row(2), {{"name", "br-phys"}}}, {row(3), {{"name", "eth2"}, {"tag", std::int64_t{42}}}}});
+  bench.put_files(kId);
   EXPECT_EQ(bench.verdict(kId), "as wanted");
 }
 

@@ -97,6 +97,8 @@ std::string join_lines(const BridgeUnit& unit) {
   if (bridge.datapath == "netdev") lines += "ExecStart=-/usr/sbin/ethtool -K " + pair.member + " tx off\n";
   // The bridge shares a network with the host's other addresses, and must not answer ARP for them.
   if (!unit.isolates) lines += own_arp_line(bridge.name);
+  // Tunnels of the userspace datapath end only at the bridge's own MAC address.
+  if (bridge.datapath == "netdev" && !bridge.address.empty()) lines += own_arp_line(bridge.port);
   return lines + link_up_line(pair.member, true) + link_up_line(pair.port, true);
 }
 
@@ -124,7 +126,7 @@ std::string BridgeUnit::text() const {
     commands += link_up_line(interface, true);
   }
   if (joins) commands += join_lines(*this);
-  commands += link_up_line(bridge.name, false);
+  if (!bridge.address.empty() || !rule().empty()) commands += link_up_line(bridge.name, false);
   if (!bridge.address.empty()) commands += set_address_line(bridge) + announcement_line(bridge);
   // The host's network setup may create an adopted bridge again at each boot, as ifupdown does.
   if (!adopted_with.empty())
@@ -179,7 +181,14 @@ bool unit_isolates(const Facts& facts, const HostName& host, const std::string& 
 }
 
 bool exposes_host(const Context& context, const HostName& host, const BridgeSpec& bridge) {
-  return bridge.address.empty() && !bridge.of_bgp && !is_adopted(context, host, bridge.name) &&
+  const HostLinks links(context.facts, host);
+  const LinkSeen* link = links.find(bridge.name);
+  // The host is meant to be there if it has an address other than one from a router's advertisement.
+  const auto is_meant = [&](const std::string& address) {
+    return !address.contains("ff:fe") || address.starts_with(links.ssh_address() + '/');
+  };
+  return link != nullptr && std::ranges::none_of(link->addresses, is_meant) && bridge.address.empty() &&
+         !bridge.of_bgp && !is_adopted(context, host, bridge.name) &&
          !unit_content(context.facts, host, bridge.name).empty() &&
          !unit_isolates(context.facts, host, bridge.name);
 }

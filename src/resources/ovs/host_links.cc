@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/address.h"
 #include "pki/digest.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/bridge_ports.h"
@@ -125,12 +126,26 @@ std::set<std::string> HostLinks::below(const std::string& ip) const {
   return found;
 }
 
-bool HostLinks::is_below(const std::string& ip, const BridgeSpec& bridge) const {
-  std::vector<std::string> touched = bridge.interfaces();
-  touched.push_back(bridge.name);
-  std::ranges::copy(nics_of(bridge.name), std::back_inserter(touched));
-  const std::set<std::string> path = below(ip);
-  return std::ranges::any_of(touched, [&](const std::string& name) { return path.contains(name); });
+bool HostLinks::may_carry_ssh(const BridgeSpec& bridge) const {
+  const LinkSeen* own = host_.link_of(ssh_address());
+  if (own == nullptr) return false;
+  // A routed host may use links without addresses.
+  if (own->name == "lo") return !bridge.interfaces().empty() || !nics_of(bridge.name).empty();
+  // Packets to a router, or into a tunnel, which has no MAC address, may leave by any link with an address.
+  const auto peer = IpAddress::parse(host_.ssh_peer);
+  const bool is_direct =
+      !peer || (!own->mac.empty() && std::ranges::any_of(own->addresses, [&](const std::string& text) {
+        const auto network = IpInterface::parse(text);
+        return network && network->contains(*peer);
+      }));
+  std::set<std::string> path = below(ssh_address());
+  for (const LinkSeen& link : host_.links)
+    if (!is_direct && !link.addresses.empty())
+      path.merge(below(HeldAddress{link.addresses.front(), link.name}.ip()));
+  std::set<std::string> touched = nics_of(bridge.name);
+  for (const std::string& name : bridge.interfaces()) touched.insert(name);
+  touched.insert(bridge.name);
+  return std::ranges::find_first_of(touched, path) != touched.end();
 }
 
 bool HostLinks::carries(const std::string& ip) const {

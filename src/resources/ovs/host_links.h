@@ -58,8 +58,8 @@ class HostLinks {
 
   /// The link with this address, and all links that its packets may pass. Empty if no link has it.
   std::set<std::string> below(const std::string& ip) const;
-  /// True if the bridge, or an interface that it has or gets, is below this address.
-  bool is_below(const std::string& ip, const BridgeSpec& bridge) const;
+  /// True if kiln's SSH connection may pass the bridge, or an interface that the bridge has or gets.
+  bool may_carry_ssh(const BridgeSpec& bridge) const;
   /// True if the address is on a link that leads out of the host.
   bool carries(const std::string& ip) const;
   /// The addresses that work now, and no longer work on their link in `later`.

@@ -90,8 +90,8 @@ class UnwantedBridge : public Resource {
     step.actions.emplace_back(
         Transact{Database::open_vswitch,
                  {ovsdb::Mutate{"Open_vSwitch", {}, {{"bridges", "delete", ovsdb::Value(row_)}}}}});
-    const bool is_guarded =
-        links_.is_below(links_.ssh_address(), {.name = name_, .port = "", .address = "", .places = {}});
+    const bool is_guarded = name_ != kIntegrationBridge &&
+                            links_.may_carry_ssh({.name = name_, .port = "", .address = "", .places = {}});
     if (is_guarded) {
       step.actions.insert(step.actions.begin(), GuardRows{{name_}, own_ports(facts), {}});
       step.actions.emplace_back(AwaitSwitch{});
@@ -184,7 +184,11 @@ std::map<std::string, Uuid> unwanted_bridges(const Context& context, const NodeS
 }
 
 bool is_adopted(const Context& context, const HostName& host, const std::string& bridge) {
+  // A rollback may give a bridge another uuid, but keeps the mark that kiln puts on the local port of its
+  // own.
+  const ovsdb::Row* local = row_named(context.facts, host, ports_look(), bridge);
   return row_named(context.facts, host, bridges_look(), bridge) &&
+         !(local && is_of(*local, context.desired.cluster.name)) &&
          !find_row(context.facts.seen<RowsSeen>(host, bridges_look()),
                    row_uuid(context.mark(bridge_id(host, bridge))));
 }

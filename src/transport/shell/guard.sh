@@ -4,7 +4,7 @@
 #     unit             NAME ACTIVE-STATE FILE-STATE
 #     paths, files/    a path a line, and those of them that were there
 #     links/NAME       an address a line
-#     before, after    commands for `ip -batch` that restore the links, before and after those addresses
+#     before, addresses-NAME, after    commands for `ip -batch` that restore the links, their addresses and their routes
 #     rows             arguments for ovs-vsctl (bridges.sh)
 #     run              this file, and a call of wait_and_restore: what kiln-guard.service runs
 guard=/var/lib/kiln/guard
@@ -47,15 +47,20 @@ save_link() {
   read -r flags <"/sys/class/net/$1/flags"
   if [ $((flags & 1)) = 1 ]; then up=up; else up=down; fi
   printf 'link set dev %s %s\n' "$1" "mtu $mtu" "$1" "$up" >>"$guard/before"
-  leased=$(ip -o address show dev "$1" scope global dynamic)
+  listed=$(ip -o address show dev "$1" scope global)
+  printf '%s' "$listed" | tr -d '\\' | awk -v link="$1" '{
+    line = "address add " $4 " dev " link
+    for (i = 5; i <= NF; i++) {
+      if ($i ~ /^(peer|brd|metric|valid_lft|preferred_lft)$/) { sub(/sec$/, "", $(i + 1)); line = line " " $i " " $(i + 1) }
+      if ($i ~ /^(noprefixroute|nodad)$/) line = line " " $i
+      if (index($i, link ":") == 1) line = line " label " $i
+    }
+    print line }' >"$guard/addresses-$1"
   routes=$(ip -o route show table all dev "$1")
-  {
-    printf '%s\n' "$leased" | sed -nE "s/.* inet6? ([^ ]*) .*(valid_lft [0-9]+)sec (preferred_lft [0-9]+)sec.*/address add \1 dev $1 \2 \3/p"
-    # A gateway needs the route to its network first.
-    for order in '/ via /d' '/ via /!d'; do
-      printf '%s\n' "$routes" | sed -E "/^$| proto kernel/d; $order; s/ (linkdown|dead)//; s/(expires [0-9]+)sec/\1/; s/.*/route add & dev $1/"
-    done
-  } >>"$guard/after"
+  # A gateway needs the route to its network first.
+  for order in '/ via /d' '/ via /!d'; do
+    printf '%s\n' "$routes" | sed -E "/^$| proto kernel/d; $order; s/ (linkdown|dead)//; s/(expires [0-9]+)sec/\1/; s/.*/route add & dev $1/"
+  done >>"$guard/after"
 }
 
 disarm_guard() {
@@ -112,12 +117,11 @@ put_back() {
   if [ -e "$guard/rows" ]; then
     xargs -d '\n' -a "$guard/rows" ovs-vsctl --retry -t 60 && sync /etc/openvswitch/conf.db || code=1
   fi
-  # These two lists fail for what is already in place.
-  [ ! -e "$guard/before" ] || ip -force -batch "$guard/before" 2>/dev/null || true
+  replay before
   for kept in "$guard"/links/*; do
     [ ! -e "$kept" ] || put_addresses_back "${kept##*/}" || code=1
   done
-  [ ! -e "$guard/after" ] || ip -force -batch "$guard/after" 2>/dev/null || true
+  replay after
   read -r unit ran enabled <"$guard/unit"
   rm -f "/run/$unit.outdated"
   if [ -e "/etc/systemd/system/$unit" ] || [ -e "/lib/systemd/system/$unit" ]; then
@@ -136,12 +140,19 @@ put_back() {
   return $code
 }
 
+# replay FILE   The commands fail for what is already in place.
+replay() { [ ! -e "$guard/$1" ] || ip -force -batch "$guard/$1" 2>/dev/null || true; }
+
 # put_addresses_back LINK
 put_addresses_back() {
   for address in $(addresses_of "$1"); do
     grep -qxF -- "$address" "$guard/links/$1" || ip address delete "$address" dev "$1" || true
   done
-  while read -r address; do ip address replace "$address" dev "$1" || true; done <"$guard/links/$1"
+  if [ -e "$guard/addresses-$1" ]; then
+    replay "addresses-$1"
+  else
+    while read -r address; do ip address replace "$address" dev "$1" || true; done <"$guard/links/$1"
+  fi
   addresses_of "$1" | cmp -s - "$guard/links/$1" || { echo "the addresses of $1 could not be restored"; return 1; }
 }
 
