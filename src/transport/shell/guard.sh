@@ -48,7 +48,7 @@ save_link() {
   if [ $((flags & 1)) = 1 ]; then up=up; else up=down; fi
   printf 'link set dev %s %s\n' "$1" "mtu $mtu" "$1" "$up" >>"$guard/before"
   listed=$(ip -o address show dev "$1" scope global)
-  printf '%s' "$listed" | tr -d '\\' | awk -v link="$1" '{
+  printf '%s' "$listed" | tr -d "\\\\" | awk -v link="$1" '{
     line = "address add " $4 " dev " link
     for (i = 5; i <= NF; i++) {
       if ($i ~ /^(peer|brd|metric|valid_lft|preferred_lft)$/) { sub(/sec$/, "", $(i + 1)); line = line " " $i " " $(i + 1) }
