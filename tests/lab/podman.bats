@@ -252,6 +252,19 @@ answers() { inside "$1" "$2" ping -n -q -c 1 -W 5 "$3"; }
   answers n2 web2 10.0.1.21
 }
 
+@test "a container with a restart policy is back after a reboot, although the southbound database starts late" {
+  on n2 systemctl enable podman-restart.service
+  start n2 '--restart always --network web --name web1'
+  on n1 systemctl stop ovn-ovsdb-server-sb
+  lab reboot n2
+  eventually 120 on n2 pgrep -f '^/usr/local/lib/kiln-podman/ld.so .* netavark setup'
+  # The plug-in has had a query refused once it sleeps.
+  eventually 60 on n2 pgrep -fx 'sleep 1'
+  on n1 systemctl start ovn-ovsdb-server-sb
+  eventually 180 answers n2 web1 10.0.2.21
+  on n2 systemctl disable podman-restart.service
+}
+
 @test "a node keeps its chassis while a container runs" {
   start n2 '--network web --name web2'
   cp "$file" whole.toml

@@ -33,9 +33,32 @@ remove_ports_without_link() {
   done
 }
 
+# The host's uptime is the clock, because the time of day may still be corrected after a boot.
+read_uptime() { IFS=. read -r uptime _ </proc/uptime; }
+seconds_left() { read_uptime && echo $((deadline > uptime ? deadline - uptime : 0)); }
+
+# patiently COMMAND…   repeats it until it succeeds. Only the attempt after the deadline says why it fails.
+patiently() {
+  while [ "$(seconds_left)" != 0 ]; do
+    if ("$@") 2>/dev/null; then return 0; fi
+    sleep 1
+  done
+  "$@"
+}
+
+# find_own_chassis   prints its UUID. After a boot, podman may start containers before Open vSwitch runs, before the
+# southbound database answers, and before ovn-controller has registered. podman does not try again.
+find_own_chassis() {
+  { system_id=$(vsctl get Open_vSwitch . external_ids:system-id) && count_flows >/dev/null; } ||
+    refuse "Open vSwitch or br-int is not ready on this node: run \`kiln status\`"
+  chassis=$(query_southbound --columns=_uuid find Chassis "name=$system_id") || exit
+  [ -n "$chassis" ] || refuse "this node is not a chassis of the southbound database: run \`kiln status\`"
+  echo "$chassis"
+}
+
 # read_binding   sets $binding to "CHASSIS,ADDRESSES" of the port, or to nothing if it has no Port_Binding
 read_binding() {
-  binding=$(query_southbound --columns=chassis,mac find Port_Binding "logical_port=$quoted_port")
+  binding=$(patiently query_southbound --columns=chassis,mac find Port_Binding "logical_port=$quoted_port")
 }
 
 query_southbound() {
@@ -57,14 +80,6 @@ check_port_is_free() {
     holder=$(vsctl --if-exists get Interface "$other" external_ids:kiln-container | tr -d '"' | cut -c 1-12)
     refuse "port $port is in use on this node, by ${holder:+container $holder with }interface $other: stop that guest, or use another port"
   done
-  system_id=$(vsctl get Open_vSwitch . external_ids:system-id)
-  # After a boot, podman may start containers before ovn-controller has registered.
-  deadline=$(($(date +%s) + 30))
-  while
-    own_chassis=$(query_southbound --columns=_uuid find Chassis "name=$system_id") || exit
-    [ -z "$own_chassis" ] && [ "$(date +%s)" -lt "$deadline" ]
-  do sleep 1; done
-  [ -n "$own_chassis" ] || refuse "this node is not a chassis of the southbound database: run \`kiln status\`"
   read_binding
   [ -n "$binding" ] || refuse "port $port is not in the southbound database: run \`kiln apply\`"
   # A container that has just stopped on another node releases its port a moment later.
@@ -107,11 +122,11 @@ prepare_userspace_datapath() {
     ovs-ofctl -O OpenFlow15 packet-out br-int "in_port=controller packet=02000000000002000000000088b5 actions=$outputs" 2>/dev/null || true
 }
 
-count_flows() { ovs-ofctl -O OpenFlow15 dump-aggregate br-int | sed 's/.*flow_count=//'; }
+count_flows() { totals=$(ovs-ofctl -t 10 -O OpenFlow15 dump-aggregate br-int) && echo "${totals##*flow_count=}"; }
 
 wait_for_flows() {
-  ovs-vsctl --timeout=30 wait-until Interface "$link" external_ids:ovn-installed=true 2>/dev/null ||
-    refuse "ovn-controller has not bound port $port within 30 s: check the port's \`requested-chassis\`, and run \`kiln doctor\`"
+  ovs-vsctl --timeout=$(($(seconds_left) + 10)) wait-until Interface "$link" external_ids:ovn-installed=true 2>/dev/null ||
+    refuse "ovn-controller has not bound port $port within two minutes: check the port's \`requested-chassis\`, and run \`kiln doctor\`"
   # The first port of a switch on a chassis is `installed` before ovn-controller has fetched the routers and switches behind
   # it. Each round gives the database and ovn-controller a turn, so the wait grows with their load. A chassis whose flows
   # never settle is not an error.
@@ -135,6 +150,9 @@ connect_container() {
   shift 9
   commands=$1
   shift
+  read_uptime
+  deadline=$((uptime + 110))
+  own_chassis=$(patiently find_own_chassis)
   lock_containers
   remove_link "$link" # of an earlier run of this container
   check_port_is_free
@@ -142,7 +160,8 @@ connect_container() {
   check_addresses "$mac" $addresses
   trap 'remove_link "$link"' EXIT
   # podman may need minutes to prepare the container's files, before it starts the first process.
-  echo "net:[$(stat -L -c %i -- "$netns")] 60" >"/run/kiln/containers/$link"
+  inode=$(stat -L -c %i -- "$netns")
+  echo "net:[$inode] 60" >"/run/kiln/containers/$link"
   create_link
   datapath=$(vsctl get Bridge br-int datapath_type)
   [ "$datapath" != netdev ] || prepare_userspace_datapath
@@ -157,6 +176,22 @@ disconnect_container() {
   remove_link "$1"
 }
 
+# is_empty NAMESPACE   true only if each process has ended or was seen in another network namespace. Its first thread may
+# have ended before the others.
+is_empty() {
+  for process in /proc/[0-9]*; do
+    for thread in "$process"/task/*; do
+      if other=$(readlink "$thread/ns/net"); then
+        [ "$other" != "$1" ] || return 1
+        break
+      fi
+      status=
+      read -r status <"$thread/stat" || [ ! -e "$thread" ] || return 1
+      case ${status##*) } in '' | Z* | X*) ;; *) return 1 ;; esac
+    done
+  done 2>/dev/null
+}
+
 # sweep_containers   removes the links for which podman has not called the plug-in, as when conmon was killed
 sweep_containers() {
   [ -S /run/openvswitch/db.sock ] || return 0
@@ -164,14 +199,19 @@ sweep_containers() {
   remove_ports_without_link 3>&1
   set -- /run/kiln/containers/*
   [ -e "$1" ] || return 0
+  # This is quick, but may be incomplete: some versions of readlink stop at the first process that has ended.
   in_use=$(printf '%s\n' /proc/[0-9]*/ns/net | xargs readlink 2>/dev/null | sort -u)
   [ -n "$in_use" ] || refuse 'cannot list the network namespaces of the processes'
   for record; do
-    read -r namespace sweeps <"$record" || { namespace=unknown sweeps=1; }
+    # A record is complete before its link is created.
+    if ! read -r namespace sweeps <"$record"; then
+      [ -e "/sys/class/net/${record##*/}" ] || rm -f -- "$record"
+      continue
+    fi
     case $in_use in
       # A restart policy leaves the namespace empty for a moment, so one sweep is not enough.
       *"$namespace"*) sweeps=3 ;;
-      *) sweeps=$((sweeps - 1)) ;;
+      *) if is_empty "$namespace"; then sweeps=$((sweeps - 1)); elif [ "$sweeps" -lt 3 ]; then sweeps=3; fi ;;
     esac
     if [ "$sweeps" -gt 0 ]; then
       echo "$namespace $sweeps" >/run/kiln/containers.new
