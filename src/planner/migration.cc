@@ -15,6 +15,7 @@
 #include "ovsdb/operation.h"
 #include "planner/batch_title.h"
 #include "planner/covers.h"
+#include "resources/bgp/bgp.h"
 
 namespace kiln::planner {
 namespace {
@@ -148,6 +149,15 @@ void add_relay_status(Step& step, const Step& current) {
     }
 }
 
+void update_links_script(Step& step, const Step& current) {
+  for (const Action& action : current.actions)
+    if (const auto* file = std::get_if<WriteFile>(&action);
+        file != nullptr && file->path == resources::kBgpLinksPath)
+      std::ranges::replace(
+          step.actions,
+          Action(WriteFile{file->path, resources::earlier_links_script(file->content), file->mode}), action);
+}
+
 std::optional<Uuid> row_selected_by(const auto& operation) {
   return operation.where.empty() ? std::nullopt : operation.where.front().value.as_uuid();
 }
@@ -263,6 +273,7 @@ void migrate_step(Step& step, const std::vector<Step>& current, const std::vecto
     add_handshake_guards(step, *counterpart);
     use_running_program(step.actions, std::ranges::find(current, step.id, &Step::id)->actions);
     add_failover_settings(step, *counterpart);
+    update_links_script(step, *counterpart);
     add_relay_status(step, *counterpart);
     delete_flows_at_stop(step, *counterpart);
     move_mappings_with_port(step, *counterpart);

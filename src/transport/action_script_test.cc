@@ -791,7 +791,8 @@ class FrrScript : public ActionScript {
     fs::create_directories(path("etc/frr"));
     fs::create_directories(path("etc/kiln"));
     std::ofstream(path("etc/frr/daemons")) << "bgpd=no\n";
-    for (const char* program : {"systemctl", "chgrp", "sleep"}) stand_in(program, "true");
+    for (const char* program : {"chgrp", "sleep"}) stand_in(program, "true");
+    stand_in("systemctl", "case $* in *ActiveState*) echo active ;; esac");
   }
   /// `answers` are the branches of a `case` on the arguments of vtysh. `first NAME` is true only once.
   void put_vtysh(const std::string& answers) const {

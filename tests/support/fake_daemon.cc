@@ -40,8 +40,8 @@ Result<> execute_lines(FakeHost& host, const std::string& definition, const std:
       KILN_TRY(set_interface_type(host, command));
       continue;
     }
-    if (command.starts_with("/bin/sh -c 'systemctl -q is-enabled ")) {  // … UNIT || COMMAND'
-      if (host.units.at(split(command, ' ').at(5)).enabled) continue;
+    if (command.starts_with("/bin/sh -c 'test -L ")) {  // … DIRECTORY/UNIT || COMMAND'
+      if (host.units.at(split(split(command, ' ').at(4), '/').back()).enabled) continue;
       command = command.substr(command.find("|| ") + 3);
       command.pop_back();
     }

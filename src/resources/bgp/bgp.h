@@ -67,6 +67,10 @@ std::string keep_deployed_text(std::string text, const BgpSpec& bgp, const std::
 /// The other way: what such a text tells of `node.bgp`, whose daemon, interfaces and addresses are known.
 void read_bgp_configuration(const std::string& text, NodeSpec& node);
 
+/// The script at kBgpLinksPath as releases up to be525148 wrote it. That deleted a link if it failed to read
+/// it.
+std::string earlier_links_script(std::string script);
+
 /// What the host has on the link, "the address 192.0.2.11/24", or "".
 std::string use_of_link(const Facts& facts, const NodeSpec& node, const LinkSeen& link);
 /// Why no chassis could learn routes with a role, or "".

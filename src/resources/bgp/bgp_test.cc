@@ -7,8 +7,10 @@
 
 #include "base/source_path_for_test.h"
 #include "catalog/catalog.h"
+#include "pki/digest.h"
 #include "resources/bgp/seen.h"
 #include "resources/resource_for_test.h"
+#include "resources/shell.h"
 
 namespace kiln::resources::bgp_test {
 namespace {
@@ -186,6 +188,22 @@ TEST(Bgp, only_a_node_with_a_numbered_link_resolves_all_ipv6_next_hops) {
   bench.desired.nodes.at("n1").bgp.links["eth2"] = numbered_link();
   EXPECT_TRUE(script().contains("neighbour flush to &"));
   EXPECT_FALSE(script().contains("fe80:"));
+}
+
+TEST(Bgp, a_released_script_for_the_links_is_kept) {
+  EXPECT_EQ(pki::sha256(earlier_links_script(shell::bgp_links)),
+            "c8c335a4df9b0937c0503c142049f960654a0aef1165395bf453b9fbf46972cf");
+  Bench bench = gateways(1);
+  bench.lack_all(vrf_id("n1"));
+  bench.put_files(vrf_id("n1"));
+  bench.see("n1", HostLook{}, HostSeen{});
+  bench.see("n1", VrfLook{10}, TextSeen{"vrf kilnvrf 10\n"});
+  const std::string released =
+      earlier_links_script(bench.facts.seen<FileSeen>("n1", FileLook{kBgpLinksPath})->content);
+  bench.see("n1", FileLook{kBgpLinksPath}, file(released));
+  EXPECT_FALSE(bench.verdict(vrf_id("n1")).contains(kBgpLinksPath));
+  bench.see("n1", FileLook{kBgpLinksPath}, file(released + "# by hand\n"));
+  EXPECT_TRUE(bench.verdict(vrf_id("n1")).contains(kBgpLinksPath));
 }
 
 TEST(Bgp, an_assigned_as_number_must_differ_from_that_of_a_peer) {

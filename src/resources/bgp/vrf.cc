@@ -74,6 +74,10 @@ class Vrf : public Resource {
     for (const BgpLink& link : links_)
       for (const std::string& address : link.addresses) script_ += address_command(link, address);
     script_ += "; }\n\"$1\"\n";
+    // A new script is not worth a restart of the unit.
+    if (const auto* file = context.facts.seen<FileSeen>(host(), FileLook{kBgpLinksPath});
+        file && file->content == earlier_links_script(script_))
+      script_ = file->content;
   }
 
   std::vector<Probe> probes() const override {
@@ -190,6 +194,18 @@ Removal unwanted_vrf(const NodeSpec& node) {
 }
 
 }  // namespace
+
+std::string earlier_links_script(std::string script) {
+  const auto replace = [&](std::string_view first, std::string_view last, std::string_view earlier) {
+    if (const std::size_t at = script.find(first); at != std::string::npos)
+      script.replace(at, script.find(last, at) + last.size() - at, earlier);
+  };
+  replace("vrf=$([", R"("$vrf" ])", R"(ip -d link show kilnvrf 2>/dev/null | grep -q "vrf table $1 ")");
+  replace("mac=$([", R"("$mac")", R"sh(if [ "$(cat "/sys/class/net/$1/address" 2>/dev/null)")sh");
+  replace("cd /sys/class/net", "done",
+          R"(ip -o link show type veth | sed -En 's/^[0-9]+: ([^@]+)@.* alias kiln-bgp$/\1/p')");
+  return script;
+}
 
 std::vector<const NodeSpec*> bgp_nodes(const Desired& desired) {
   std::vector<const NodeSpec*> nodes = desired.nodes_in_file_order();

@@ -421,6 +421,16 @@ TEST(Workload, sets_its_link_up_after_the_userspace_datapath_has_reopened_it) {
   EXPECT_EQ(unit.text(), released) << "a namespace is not recreated for this";
 }
 
+TEST(Workload, the_namespace_of_an_internal_port_does_not_depend_on_systemctl) {
+  WorkloadUnit unit{.spec = as_wanted().desired.workloads["vm1"], .mac = "02:ac:10:ff:00:0b", .header = ""};
+  unit.spec.type = "internal";
+  const std::string test = "test -L /etc/systemd/system/ovs-vswitchd.service.wants/";
+  std::string released = unit.text();
+  ASSERT_TRUE(released.contains(test + "kiln-workload-vm1.service || "));
+  unit.keep_defaults_of(released.replace(released.find(test), test.size(), "systemctl -q is-enabled "));
+  EXPECT_EQ(unit.text(), released) << "a namespace is not recreated for this";
+}
+
 TEST(Workload, a_released_unit_with_a_route_through_its_own_address_is_kept) {
   WorkloadUnit unit{.spec = as_wanted().desired.workloads["vm1"], .mac = "02:ac:10:ff:00:0b", .header = ""};
   unit.spec.gateway = "172.16.255.11";

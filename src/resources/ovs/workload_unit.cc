@@ -13,6 +13,7 @@
 #include "model/veth.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
+#include "resources/paths.h"
 
 namespace kiln::resources {
 namespace {
@@ -105,11 +106,12 @@ std::string dhcp_client(const WorkloadSpec& spec) {
 
 /// The unit of an internal port stops with ovs-vswitchd. Its namespace, in which programs may run, is deleted
 /// only when the workload is: kiln disables the unit first.
-Commands stop_commands(const WorkloadSpec& spec) {
+Commands stop_commands(const WorkloadSpec& spec, bool asks_systemd) {
   const std::string delete_namespace = kIpCommand + ("netns delete " + spec.name);
+  const std::string is_enabled =
+      asks_systemd ? "systemctl -q is-enabled " : "test -L " + unit_path(kSwitchUnit) + ".wants/";
   if (spec.is_internal())
-    return {"/bin/sh -c 'systemctl -q is-enabled " + workload_unit(spec.name) + " || " + delete_namespace +
-            '\''};
+    return {"/bin/sh -c '" + is_enabled + workload_unit(spec.name) + " || " + delete_namespace + '\''};
   return {kIpCommand + ("link delete " + spec.link()), delete_namespace};
 }
 
@@ -155,7 +157,7 @@ std::string WorkloadUnit::text() const {
   // If it had opened the link while that was down, closing it can set the link down again.
   if (userspace && !spec.is_internal() && raises_link_last)
     lines += "ExecStartPost=" + (kIpCommand + ("link set dev " + spec.link())) + " up\n";
-  for (const std::string& command : stop_commands(spec))
+  for (const std::string& command : stop_commands(spec, asks_systemd))
     lines += (spec.dhcp ? "ExecStopPost=-" : "ExecStop=-") + command + '\n';
   return lines + "\n[Install]\nWantedBy=" + (spec.is_internal() ? kSwitchUnit : "multi-user.target") + '\n';
 }
@@ -173,6 +175,7 @@ void WorkloadUnit::keep_defaults_of(const std::string& existing) {
       existing.contains("route add default via " + own + '\n'))
     earlier.spec.gateway = own;
   earlier.raises_link_last = false;
+  earlier.asks_systemd = true;
   if (existing != earlier.text()) earlier.skips_dad = earlier.sets_outer_mtu = false;
   if (existing != text() && existing == earlier.text()) *this = earlier;
 }

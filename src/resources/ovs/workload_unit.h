@@ -36,6 +36,7 @@ struct WorkloadUnit {
   bool sets_outer_mtu = true;    ///< false in earlier units, which leave the host's end of the veth at 1500
   bool follows_port = true;      ///< false if the unit predates_default_addresses()
   bool raises_link_last = true;  ///< false in earlier units, which do so only before the link is reopened
+  bool asks_systemd = false;     ///< true in earlier units, which delete the namespace if systemctl fails
 
   /// Names, MAC and addresses hold nothing that systemd, sh(1) or ip(8) would interpret: config/ checks them.
   std::string text() const;

@@ -2,7 +2,8 @@
 
 # links_up TABLE VETH/PEER/MAC…   leaves what is right as it is
 links_up() {
-  ip -d link show kilnvrf 2>/dev/null | grep -q "vrf table $1 " || {
+  vrf=$([ ! -e /sys/class/net/kilnvrf ] || ip -d link show kilnvrf)
+  [ "${vrf#*"vrf table $1 "}" != "$vrf" ] || {
     links_down
     ip link add kilnvrf type vrf table "$1"
   }
@@ -20,7 +21,8 @@ links_up() {
 
 # veth_up VETH PEER MAC
 veth_up() {
-  if [ "$(cat "/sys/class/net/$1/address" 2>/dev/null)" != "$3" ]; then
+  mac=$([ ! -e "/sys/class/net/$1" ] || cat "/sys/class/net/$1/address")
+  if [ "$mac" != "$3" ]; then
     [ ! -e "/sys/class/net/$1" ] || ip link delete "$1"
     ip link add "$1" address "$3" type veth peer name "$2"
     # The userspace datapath keeps the socket of the link that was; it opens a link again when its type changes.
@@ -50,7 +52,7 @@ links_down() {
   ip link delete kilnvrf
 }
 
-own_veths() { ip -o link show type veth | sed -En 's/^[0-9]+: ([^@]+)@.* alias kiln-bgp$/\1/p'; }
+own_veths() { cd /sys/class/net && for one in */; do ! read -r name <"$one/ifalias" || [ "$name" != kiln-bgp ] || echo "${one%/}"; done; }
 
 # OVN asks for a link-local next hop of an IPv4 packet at a multicast address that nobody listens to, and learns from what
 # a peer answers to the kernel: so that asks whenever a route with a next hop changes, and twice a minute.

@@ -7,9 +7,12 @@
 
 masked() { sed -E 's/(password[[:space:]]*")[^"]*/\1@PASSWORD@/g; t; s/(password[[:space:]]).*/\1@PASSWORD@/' "$@"; }
 
-# Prints FRR's running configuration. Returns 124 if FRR does not answer in time, because a part of it would look like drift.
+# ask_daemon COMMAND…   vtysh and birdc exit with 1 if the daemon lacks what they ask for. After any other failure, such as
+# a timeout, their output may be incomplete, and would look like drift.
+ask_daemon() { timeout 10 "$@" || { failure=$? && [ "$failure" = 1 ]; } || return "$failure"; }
+
 frr_runs_with() {
-  running=$(timeout 10 vtysh -c 'show running-config') || [ $? != 124 ] || return 124
+  running=$(ask_daemon vtysh -c 'show running-config') || return
   printf '%s\n' "$running" | masked
 }
 
@@ -40,7 +43,9 @@ discreetly() { said=$("$@" 2>&1) || { printf '%s\n' "$said" | masked >&2; exit 1
 
 keep_former() {
   for file in "$f" "/etc/$1/daemons"; do [ ! -e "$file" ] || { cp -p "$file" "$file.kiln-former" && sync "$file.kiln-former"; }; done
-  echo "$(systemctl is-active "$1.service") $(systemctl is-enabled "$1.service")" >"/etc/kiln/$1.was"
+  ran=$(systemctl show -P ActiveState "$1.service")
+  enabled=$(systemctl show -P UnitFileState "$1.service")
+  echo "$ran $enabled" >"/etc/kiln/$1.was"
   sync "/etc/kiln/$1.was"
 }
 
@@ -50,7 +55,8 @@ keep_edited() {
 
 # Sessions stay where they can. birdc ends well whatever the daemon says.
 load_bird() {
-  systemctl --quiet is-active bird.service || { reset_and_start restart bird.service; return; }
+  state=$(systemctl show -P ActiveState bird.service)
+  [ "$state" = active ] || { reset_and_start restart bird.service; return; }
   said=$(birdc configure)
   case $said in *Reconfigur*) birdc enable all ;; *) printf '%s\n' "$said" >&2 && exit 1 ;; esac
 }
@@ -78,11 +84,13 @@ release_bgp() {
   f=/etc/$1/$1.conf
   [ -e "/etc/kiln/$1.was" ] || exit 10
   read -r ran enabled <"/etc/kiln/$1.was" || true
-  ! systemctl --quiet is-active "$1.service" || systemctl stop "$1.service"
+  state=$(systemctl show -P ActiveState "$1.service")
+  [ "$state" = inactive ] || systemctl stop "$1.service"
   if [ -e "$f.kiln-former" ] || grep -qs '^. made by kiln for ' "$f"; then keep_edited "$1" && rm -f "$f"; fi
   for file in "$f" "/etc/$1/daemons"; do [ ! -e "$file.kiln-former" ] || mv -fT "$file.kiln-former" "$file"; done
   ! grep -qs kilnvrf "$f.sav" || rm "$f.sav" # of vtysh's `write`
-  [ "$enabled" = enabled ] || ! systemctl --quiet is-enabled "$1.service" || systemctl --quiet disable "$1.service"
+  state=$(systemctl show -P UnitFileState "$1.service")
+  [ "$enabled" = enabled ] || [ "$state" != enabled ] || systemctl --quiet disable "$1.service"
   [ "$ran" != active ] || [ ! -e "$f" ] || reset_and_start start "$1.service"
   rm -f "/etc/kiln/$1.conf" "/etc/kiln/$1.running" "/etc/kiln/$1.loading" "/etc/kiln/$1.was"
 }

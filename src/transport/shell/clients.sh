@@ -16,15 +16,15 @@ look_at_incus() {
       printf 'file %s\n' "$file"
     fi
   done
-  if ! command -v incus >/dev/null; then
-    echo 'state missing'
-  elif systemctl --quiet is-active incus.service; then
+  command -v incus >/dev/null || { echo 'state missing' && return; }
+  service=$(systemctl show -P ActiveState incus.service) && socket=$(systemctl show -P ActiveState incus.socket) || return 1
+  if [ "$service" = active ]; then
     remotes=$(timeout "$patience" incus --force-local config get network.ovn.northbound_connection 2>&1) ||
       { echo "Incus does not answer: ${remotes:-timed out}" && return 1; }
     printf 'state running\nnorthbound %s\n' "$remotes"
-    timeout "$patience" incus --force-local config show |
-      sed -n 's/^  \(network\.ovn\.\(ca_cert\|client_cert\|client_key\)\):.*/override \1/p'
-  elif systemctl --quiet is-active incus.socket; then
+    options=$(timeout "$patience" incus --force-local config show) || return
+    printf '%s\n' "$options" | sed -n 's/^  \(network\.ovn\.\(ca_cert\|client_cert\|client_key\)\):.*/override \1/p'
+  elif [ "$socket" = active ]; then
     echo 'state idle'
   else
     echo 'state stopped'
@@ -33,10 +33,11 @@ look_at_incus() {
 
 # link_file PATH TARGET   without a TARGET, it deletes a link into /etc/kiln
 link_file() {
+  target=$([ ! -L "$1" ] || readlink -- "$1")
   if [ -z "$2" ]; then
-    case $(readlink -- "$1") in /etc/kiln/*) exec rm -- "$1" ;; *) exit 10 ;; esac
+    case $target in /etc/kiln/*) exec rm -- "$1" ;; *) exit 10 ;; esac
   fi
-  [ "$(readlink -- "$1")" != "$2" ] || exit 10
+  [ "$target" != "$2" ] || exit 10
   [ -L "$1" ] || [ ! -e "$1" ] || { echo "$1 exists and is not a symbolic link" >&2; exit 1; }
   umask 022
   mkdir -p -- "${1%/*}"
@@ -46,7 +47,7 @@ link_file() {
 
 # set_incus_option KEY VALUE
 set_incus_option() {
-  [ "$(timeout 120 incus --force-local config get "$1")" != "$2" ] || exit 10
+  if value=$(timeout 120 incus --force-local config get "$1") && [ "$value" = "$2" ]; then exit 10; fi
   timeout 120 incus --force-local config set "$1=$2" || { echo "Incus did not accept $1" >&2; exit 1; }
 }
 
@@ -63,7 +64,8 @@ restart_client() {
   shift 2
   for unit; do
     # One that has failed may have failed for lack of these files. One that ended after a restart was not stopped.
-    case $(systemctl show -p ActiveState --value -- "$unit") in
+    state=$(systemctl show -p ActiveState --value -- "$unit")
+    case $state in
       inactive | deactivating) grep -qsFx -- "$unit" "$pending" || continue ;;
     esac
     (umask 022 && printf '%s\n' "$unit" >>"$pending")

@@ -58,7 +58,8 @@ converted_copy() {
 # in strings. Flows are most of the southbound, and ovn-northd computes them anew.
 converted_rows() {
   converted_copy "$database" "$socket" "$schema"
-  tail -n 1 "$d/copy" | awk '
+  tail -n 1 "$d/copy" >"$d/record"
+  awk '
     BEGIN { RS = "{" }
     !match($0, /"[A-Za-z0-9_-]+":$/) { row = row $0 "{"; next }
     {
@@ -74,7 +75,8 @@ converted_rows() {
       sub(/,?"_[a-z_]+":.*/, "", columns)
       sub(/[},\n]+$/, "", columns)
       print table, uuid, columns
-    }' | sort
+    }' "$d/record" >"$d/rows"
+  sort "$d/rows"
 }
 
 # changed_rows   the uuids in the transactions that the file has got since it had $size bytes

@@ -96,7 +96,8 @@ cluster_from() {
 remove_kept() {
   found=
   set -- "$1"/kiln-left-* "$1"/kiln-recover-*
-  [ -n "$(find /var/lib/ovn /run/ovn -maxdepth 1 -name '*.db' -o -name '*.pid' 2>/dev/null)" ] || set -- "$@" /var/log/ovn/*
+  for used in /var/lib/ovn/*.db /run/ovn/*.pid; do [ ! -e "$used" ] || break; done
+  [ -e "$used" ] || set -- "$@" /var/log/ovn/*
   if ! server_runs /run/openvswitch/db.sock /run/openvswitch/ovsdb-server.pid && has_no_bridge /etc/openvswitch/conf.db; then
     set -- "$@" /var/log/openvswitch/* /etc/openvswitch/system-id.conf /var/lib/openvswitch/conf.db /etc/openvswitch/conf.db
   fi

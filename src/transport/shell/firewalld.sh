@@ -1,9 +1,10 @@
 # firewall-cmd(1). To load needs write_file.sh.
 
 look_at_firewalld() {
-  systemctl --quiet is-active firewalld.service || return 44
+  state=$(systemctl show -P ActiveState firewalld.service) || return 1
+  [ "$state" = active ] || return 44
   timeout 15 firewall-cmd --get-zones || return
-  timeout 15 firewall-cmd --policy kiln --list-rich-rules 2>/dev/null || [ $? != 124 ]
+  timeout 15 firewall-cmd --policy kiln --list-rich-rules 2>/dev/null || [ $? = 140 ] # INVALID_POLICY
 }
 
 # load_policy PATH CONTENT
@@ -16,5 +17,6 @@ load_policy() {
 }
 
 reload_firewalld() {
-  ! systemctl --quiet is-active firewalld.service || firewall-cmd --reload
+  state=$(systemctl show -P ActiveState firewalld.service) || return 1
+  [ "$state" != active ] || firewall-cmd --reload
 }

@@ -15,11 +15,14 @@ install_packages() {
   tools=/var/lib/kiln/install # where dpkg runs programs too: /tmp may be mounted noexec
   trap 'release; rm -rf "$log" "$tools"' EXIT
   # shellcheck disable=SC2086  # one word a unit: systemd.unit(5) has no blanks in names
-  ran=$(systemctl list-units --plain --no-legend --state=active -- $units | cut -d' ' -f1)
+  active=$(systemctl list-units --plain --no-legend --state=active -- $units)
+  ran=$(printf '%s\n' "$active" | cut -d' ' -f1)
   # shellcheck disable=SC2086
   systemctl --quiet mask --runtime -- $units >/dev/null 2>&1
   keep_running
-  held=$({ cat "$tools/held" 2>/dev/null || true; apt-mark showhold; } | sort -u)
+  [ ! -e "$tools/held" ] || held=$(cat "$tools/held")
+  marked=$(apt-mark showhold)
+  held=$(printf '%s\n' "$held" "$marked" | sort -u | sed '/^$/d')
   # For the next run, should the power go.
   [ -z "$held" ] || { printf '%s\n' "$held" >>"$tools/held" && sync "$tools/held" "$tools"; }
   # needrestart(1), which Ubuntu has switched on, would start anew whatever runs a program that was replaced.

@@ -8,12 +8,16 @@
 #     default LINK        that a default route of the host's leaves by
 #     route …             ip-route(8), of this table
 look_at_vrf() {
-  [ -d /sys/module/vrf ] || modprobe -n -q vrf 2>/dev/null || echo kernel lacks vrf
-  ip -o -d link show type vrf | sed -En 's/^[0-9]+: ([^:]+):.* vrf table ([0-9]+).*/vrf \1 \2/p'
+  [ -d /sys/module/vrf ] || modprobe -n -q vrf 2>/dev/null || { echo kernel lacks vrf && return; }
+  listed=$(ip -o -d link show type vrf) || return
+  printf '%s\n' "$listed" | sed -En 's/^[0-9]+: ([^:]+):.* vrf table ([0-9]+).*/vrf \1 \2/p'
   for family in 4 6; do
-    printf 'rule show\nroute show default\n' | ip -N -o "-$family" -batch - |
+    listed=$(printf 'rule show\nroute show default\n' | ip -N -o "-$family" -batch -) || return
+    printf '%s\n' "$listed" |
       sed -En "s/.*l3mdev-table.*/rule l3mdev/p; s/.* lookup $1( .*)?\$/rule table/p; /^default/ { s/ dev ([^ ]+)/\ndefault \1\n/gp; }"
-    ip -N -o "-$family" route show table "$1" 2>/dev/null | sed 's/^/route /'
+    listed=$(ip -N -o "-$family" route show table "$1" 2>&1) ||
+      case $listed in *'does not exist'*) continue ;; *) printf '%s\n' "$listed" && return 1 ;; esac
+    printf '%s\n' "$listed" | sed -n 's/^./route &/p'
   done
 }
 
@@ -33,17 +37,17 @@ look_at_bgp() {
     echo "password $(sed -En '/^[[:space:]]*[#!]/d; s/^[^"]*password "?([^"]*).*/\1/p' "$f" | tr -d '\n' | sha256sum)"
   fi
   [ ! -e "/etc/kiln/$1.loading" ] || echo unread
-  systemctl --quiet is-active "$1.service" || return 0
+  state=$(systemctl show -P ActiveState "$1.service") || return
+  [ "$state" = active ] || return 0
   if [ "$1" = bird ]; then
     said=$(timeout 10 birdc 'show protocols all' && { timeout 10 birdc 'show bfd sessions' || true; }) || return 1
   else
-    said=$(timeout 10 vtysh -c 'show bgp vrf kilnvrf neighbors') || [ $? != 124 ] || return 124
-    running=$(frr_runs_with) || return 124
+    said=$(ask_daemon vtysh -c 'show bgp vrf kilnvrf neighbors') && running=$(frr_runs_with) || return
     printf '%s\n' "$running" | cmp -s - /etc/kiln/frr.running || echo unread
   fi
   printf '%s\n' "$said" | sed 's/^/says /'
-  # A session may have ended since; it then exports nothing, and only a timeout is a failure.
-  exported=$(printf '%s\n' "$said" | "exported_by_$1") || [ $? != 124 ] || return 124
+  # A session may have ended since; it then exports nothing.
+  exported=$(printf '%s\n' "$said" | "exported_by_$1") || return
   printf '%s\n' "$exported" | grep -Eo '(^|")[0-9a-f:.]+/[0-9]+' | sed 's/^"*/exports /' | sort -u
 }
 
@@ -51,7 +55,7 @@ look_at_bgp() {
 exported_by_bird() {
   # shellcheck disable=SC2013  # one name a line, without blanks
   for session in $(awk '/^kiln_/ && $2 == "BGP" && / Established/ { print $1 }'); do
-    timeout 10 birdc "show route exported $session" || [ $? != 124 ] || return 124
+    ask_daemon birdc "show route exported $session" || return
   done
 }
 
@@ -63,7 +67,7 @@ exported_by_frr() {
     case $peer in fe80:* | *-bgp) families='ipv4 ipv6' ;; *:*) families=ipv6 ;; *) families=ipv4 ;; esac
     for family in $families; do set -- "$@" -c "show bgp vrf kilnvrf $family unicast neighbors $peer advertised-routes json"; done
   done
-  [ $# = 0 ] || timeout 10 vtysh "$@"
+  [ $# = 0 ] || ask_daemon vtysh "$@"
 }
 
 # known_lines DAEMON   what somebody has written into kiln's file may hold the password in any form, and is not shown

@@ -91,7 +91,8 @@ look_at_database_log() {
   f=$1
   [ -e "$f" ] || return 44
   command -v ovsdb-tool >/dev/null || { echo 'ovsdb-tool is missing'; return 1; }
-  ovsdb-tool db-is-clustered "$f" 2>/dev/null || return 44
+  magic=$(head -c 14 -- "$f") || return 1
+  [ "$magic" = 'OVSDB CLUSTER ' ] || return 44
   records=$(grep -acE 'OVSDB CLUSTER [0-9]+ [0-9a-f]{40}$' -- "$f") || true
   ovsdb-tool show-log "$f" | awk -v records="$records" '
     /^record [0-9]+:/ { records-- }

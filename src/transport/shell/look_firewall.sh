@@ -4,7 +4,9 @@
 #     session PORT PEER    each once
 look_at_firewall() {
   if ! table=$(nft list table inet kiln 2>/dev/null); then
-    echo table missing
+    # The table does not exist, nft is not installed, or the kernel has no nftables.
+    why=$(nft list table inet kiln 2>&1 >/dev/null)
+    case $why in *'No such file'* | *'not found'* | *'not supported'*) echo table missing ;; *) echo "$why" && return 1 ;; esac
   elif printf '%s\n' "$table" | cat - /etc/kiln/firewall.nft 2>/dev/null | cmp -s - /run/kiln-firewall; then
     echo table loaded
   else

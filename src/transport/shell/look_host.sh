@@ -6,7 +6,7 @@ look_at_host() {
   read_os_release
   # shellcheck disable=SC2154  # it sets them
   printf 'os_id=%s\nos_codename=%s\n' "$os_id" "$os_codename"
-  printf 'time_ms=%s\n' "$(date +%s%3N)"
+  printf 'time_ms=%s\n' "$(date +%s000)"
   d=/var/lib/ovn
   [ -d "$d" ] || d=/var/lib
   # shellcheck disable=SC2046  # four numbers

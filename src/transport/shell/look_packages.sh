@@ -62,7 +62,7 @@ look_at_upgrade() {
   for package; do
     shift
     # shellcheck disable=SC2016  # dpkg-query's own
-    has=$(dpkg-query -W -f '${db:Status-Status} ${Version}' -- "${package%%=*}" 2>/dev/null) || continue
+    has=$(dpkg-query -W -f '${db:Status-Status} ${Version}' -- "${package%%=*}" 2>/dev/null) || [ $? = 1 ] || return 1
     case $has in installed\ *) ;; *) continue ;; esac
     set -- "$@" "$package"
     has=${has#* }

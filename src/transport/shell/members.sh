@@ -35,7 +35,6 @@ leave_database() {
 # Asked again until another one leads: one that knows no other connected member keeps the leadership.
 hand_over() {
   control=$1
-  ask cluster/status "$2" >/dev/null
   leads "$2" || exit 10
   i=0
   while leads "$2"; do
@@ -46,7 +45,10 @@ hand_over() {
   done
 }
 
-leads() { ask cluster/status "$1" | grep -q '^Role: leader'; }
+leads() {
+  status=$(ask cluster/status "$1") || exit 1
+  case $status in *'Role: leader'*) ;; *) return 1 ;; esac
+}
 
 # kick_member CONTROL DATABASE SERVER-ID ADDRESS
 #
@@ -55,8 +57,8 @@ kick_member() {
   control=$1
   id=$3
   status=$(ask cluster/status "$2")
-  servers=$(printf '%s\n' "$status" | sed '1,/^Servers:/d')
-  printf '%s\n' "$servers" | grep -qF "($id at $4)" || exit 10
+  servers=${status#*Servers:}
+  case $servers in *"($id at $4)"*) ;; *) exit 10 ;; esac
   [ "$(printf '%s\n' "$servers" | grep -cF "($id at ")" = 1 ] || id=$4
   ask cluster/kick "$2" "$id" >/dev/null
 }

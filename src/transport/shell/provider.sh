@@ -7,7 +7,7 @@
 #     loaded          the process was started with these files
 #     status CODE     its answer to /healthz
 look_at_provider() {
-  sums=$(sha256sum /usr/local/lib/kiln-provider/* /etc/kiln/provider/* /etc/systemd/system/kiln-provider.service ${3:+"$3"} 2>/dev/null) || true
+  sums=$(sum_files /usr/local/lib/kiln-provider/* /etc/kiln/provider/* /etc/systemd/system/kiln-provider.service "$3") || return 1
   printf '%s\n' "$sums"
   find /usr/local/lib/kiln-provider /etc/kiln/provider \( -name ld.so ! -perm 755 -o -name 'secret-*' \( ! -perm 640 -o ! -group kiln-provider \) \) \
     -printf 'wrong %p\n' 2>/dev/null || true
@@ -19,6 +19,15 @@ look_at_provider() {
   esac
   printf 'GET /healthz HTTP/1.0\r\n\r\n' | timeout 5 openssl s_client -quiet -connect "$server" 2>/dev/null |
     sed -n '1s|^HTTP/1.1 \([0-9]*\).*|status \1|p'
+}
+
+# sum_files PATH…   of those that are files
+sum_files() {
+  for file; do
+    shift
+    [ ! -f "$file" ] || set -- "$@" "$file"
+  done
+  [ $# = 0 ] || sha256sum -- "$@"
 }
 
 # set_system_user NAME yes|no

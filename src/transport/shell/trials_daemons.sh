@@ -177,11 +177,13 @@ try_datapath() {
 }
 
 # ovn-controller gives a cookie to every flow, except conjunctions and a few that set a register or have a low priority. Only
-# the flows of an OpenFlow 1.0 client have `reset_counts`. Table 254 is internal to Open vSwitch.
+# the flows of an OpenFlow 1.0 client have `reset_counts`. Table 254 is internal to Open vSwitch. The flows that OVN's `learn`
+# actions add expire and only set registers; before 23.03.3, those for session affinity have no cookie.
 foreign_flows() {
   flows=$(ovs-ofctl -t 10 -O OpenFlow15 dump-flows br-int cookie=0/-1) || return
   found=$(printf '%s\n' "$flows" | awk '
     !/ actions=/ || / table=254,|actions=conjunction/ { next }
+    / idle_timeout=.* actions=((load|set_field):[^,]*->(NXM_NX_X*REG|x*reg)[^,]*,?)+$/ { next }
     {
       age = substr($2, 10) + 0
       if (age > oldest) oldest = age
@@ -196,11 +198,18 @@ foreign_flows() {
   case $found in foreign*) printf '%s\n' "$found" ;; *) edited_flows "$found" ;; esac
 }
 
+# log_time SECONDS-AGO   with milliseconds, as Open vSwitch logs it. The %N of date(1) differs between its implementations.
+log_time() {
+  # shellcheck disable=SC2016 # a variable of bash
+  moment=$(bash -c 'echo "$EPOCHREALTIME"' | awk -v ago="$1" '{ printf "%.3f", $1 - ago }')
+  echo "$(date -u -d "@${moment%.*}" +%FT%T).${moment#*.}"
+}
+
 # edited_flows SECONDS   ovs-vswitchd logs the changes of a client when it disconnects, and those of ovn-controller at least
 # ten seconds after the first. A deletion that follows an addition is assumed to undo it.
 edited_flows() {
   log=/var/log/openvswitch/ovs-vswitchd.log
-  { timeout 3 gzip -dcf "$log.1" "$log.1.gz" | tail -c 4194304; tail -c 4194304 "$log"; } 2>/dev/null | awk -F '|' -v since="$(date -u -d "$1 seconds ago" +%FT%T.%3N)" '
+  { timeout 3 gzip -dcf "$log.1" "$log.1.gz" | tail -c 4194304; tail -c 4194304 "$log"; } 2>/dev/null | awk -F '|' -v since="$(log_time "$1")" '
     $1 > since && $5 ~ /^br-int<->.* flow_mods in the last 0 s/ {
       edit = $1 " " substr($5, index($5, "("))
       if (match($5, /[(][0-9]+ adds[)]/)) { added += substr($5, RSTART + 1); addition = edit }
@@ -252,7 +261,7 @@ try_failed_handshakes() {
   [ -r /var/log/ovn/ovsdb-server-nb.log ] || echo 'the handshakes of clients are not checked: the northbound server has no log file'
   failed=$(handshake_failures "$1" "$(date -u -d '5 minutes ago' +%FT%T)" all) || return
   [ -n "$failed" ] || return 0
-  began=$(date -u +%FT%T.%3N)
+  began=$(log_time 0)
   for _ in 1 2 3 4 5; do
     sleep 2
     again=$(handshake_failures "$1" "$began" "$failed") || return

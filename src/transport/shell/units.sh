@@ -14,8 +14,11 @@ change_unit() {
       forget_old_text "$2"
       return
       ;;
-    # Its file may have gone in a run before.
-    disable) [ -n "$(systemctl list-unit-files --no-legend -- "$2")" ] || exit 10 ;;
+    disable)
+      # Its file may have gone in a run before. systemctl then says nothing, and may exit with 1.
+      listed=$(systemctl list-unit-files --no-legend -- "$2" 2>&1) || [ $? = 1 ]
+      [ -n "$listed" ] || exit 10
+      ;;
     # What is masked until the next boot is masked apart from that.
     unmask) systemctl --quiet --no-reload unmask --runtime -- "$2" ;;
   esac
@@ -43,6 +46,7 @@ start_unit() {
 
 # reboot_from BOOT-ID   a second one on its way down is the same one
 reboot_from() {
-  [ "$(cat /proc/sys/kernel/random/boot_id)" = "$1" ] || exit 10
+  read -r boot </proc/sys/kernel/random/boot_id
+  [ "$boot" = "$1" ] || exit 10
   systemctl reboot
 }
