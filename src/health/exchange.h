@@ -21,6 +21,7 @@ struct Injection {
   std::string in_port = "controller";
   std::string action = "table";
   std::string answer_link = "*";
+  std::string answer_namespace = {};  ///< of that link; "" for the host's
 };
 
 struct NeighbourRequest {

@@ -229,6 +229,11 @@ Call ping_call(const PingLook& look) {
 Call trial_call(const TrialLook& look) {
   if (look.name == "exchange")
     return {{}, "perl", quote_words({"-e", page::exchange_pl, "--"}) + quote_words(look.arguments)};
+  if (look.name == "exchange_in")  // the first argument is a network namespace
+    return {{},
+            "ip",
+            quote_words({"netns", "exec", look.arguments.front(), "perl", "-e", page::exchange_pl, "--"}) +
+                quote_words(std::vector(look.arguments.begin() + 1, look.arguments.end()))};
   return {{shell::trials_daemons, shell::trials_packets}, "try_" + look.name, quote_words(look.arguments)};
 }
 

@@ -54,9 +54,12 @@ const Answers& Exchanges::discover_dhcp(const Injection& at, Mac client) {
 
 const Answers& Exchanges::add(const Injection& at, int copies, std::string request) {
   constexpr int kMostPacedFrames = 80;  // three rounds of them fit the time limit of a query
+  const std::pair place{at.host, at.answer_namespace};
   const auto turn = std::ranges::find_if(
-      turns_, [&](auto& batches) { return batches[at.host].paced_frames < kMostPacedFrames; });
-  Batch& batch = (turn == turns_.end() ? turns_.emplace_back() : *turn)[at.host];
+      turns_, [&](auto& batches) { return batches[place].paced_frames < kMostPacedFrames; });
+  Batch& batch = (turn == turns_.end() ? turns_.emplace_back() : *turn)[place];
+  if (batch.answers.empty() && !at.answer_namespace.empty())
+    batch.look = {"exchange_in", {at.answer_namespace}};
   if (at.answer_link == "*") batch.paced_frames += std::max(copies, 1);
   batch.look.arguments.push_back(std::move(request));
   return batch.answers.emplace_back();
@@ -65,12 +68,13 @@ const Answers& Exchanges::add(const Injection& at, int copies, std::string reque
 void Exchanges::run(const Observe& observe, Examination& found) {
   for (auto& batches : turns_) {
     std::vector<Probe> probes;
-    for (const auto& [host, batch] : batches) probes.push_back({host, batch.look});
+    for (const auto& [place, batch] : batches) probes.push_back({place.first, batch.look});
     const Facts facts = observe(probes);
-    for (const Probe& probe : probes) {
+    for (auto& [place, batch] : batches) {
+      const Probe probe{place.first, batch.look};
       const auto lines = answer_lines(facts, probe, found);
       if (!lines) continue;
-      std::deque<Answers>& answers = batches.at(probe.host).answers;
+      std::deque<Answers>& answers = batch.answers;
       if (const std::vector<Answers> read = health::read_answers(*lines); read.size() == answers.size())
         std::ranges::copy(read, answers.begin());
       else

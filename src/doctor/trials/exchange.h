@@ -3,6 +3,7 @@
 #include <deque>
 #include <map>
 #include <string>
+#include <utility>
 
 #include "base/ip.h"
 #include "doctor/trials/trials.h"
@@ -41,7 +42,8 @@ class Exchanges {
   };
   const Answers& add(const Injection& at, int copies, std::string request);
 
-  std::deque<std::map<HostName, Batch>> turns_;  ///< each is one query of all hosts
+  /// Each is one query of all hosts, and has a batch for each host and network namespace.
+  std::deque<std::map<std::pair<HostName, std::string>, Batch>> turns_;
 };
 
 }  // namespace kiln::doctor

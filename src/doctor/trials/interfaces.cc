@@ -67,10 +67,24 @@ class InterfaceTrial {
   }
 
  private:
+  /// The link of an internal port is in its workload's namespace. That of any other guest is in the host's.
+  static std::string namespace_of_link(const Guest& guest) {
+    return guest.is_namespace() && guest.workload->is_internal() ? guest.workload->name : "";
+  }
+
+  const LinkSeen* link_of(const Guest& guest) const {
+    const std::string name = namespace_of_link(guest);
+    if (name.empty())
+      return context_.facts.seen<HostSeen>(guest.node->name, HostLook{})->find_link(guest.interface);
+    const auto* inside = context_.facts.seen<NamespaceSeen>(guest.node->name, NamespaceLook{name});
+    if (inside == nullptr) return nullptr;
+    const auto link = std::ranges::find(inside->links, guest.interface, &LinkSeen::name);
+    return link == inside->links.end() ? nullptr : &*link;
+  }
+
   /// Otherwise reports why not. Other checks report the same for workloads.
   bool is_connected(const Guest& guest) {
-    const LinkSeen* link =
-        context_.facts.seen<HostSeen>(guest.node->name, HostLook{})->find_link(guest.interface);
+    const LinkSeen* link = link_of(guest);
     const bool has_port = column(*guest.row, "ofport").as_integer().value_or(0) > 0;
     const bool is_bound = guest.port->column("up").as_bool().value_or(false) &&
                           column(*guest.row, "external_ids").at("ovn-installed") == "true";
@@ -131,11 +145,11 @@ class InterfaceTrial {
           guest.place());
     GuestProbes probes{&guest, *addresses.front().mac, std::ranges::min(addresses.front().ips).address};
     const std::string ofport = std::to_string(*column(*guest.row, "ofport").as_integer());
-    ask_guest(
-        {guest.node->name, resources::kIntegrationBridge, "controller", "output:" + ofport, guest.interface},
-        is_physical, probes);
+    ask_guest({guest.node->name, resources::kIntegrationBridge, "controller", "output:" + ofport,
+               guest.interface, namespace_of_link(guest)},
+              is_physical, probes);
     const Injection from_guest{guest.node->name, resources::kIntegrationBridge, ofport, "table",
-                               guest.interface};
+                               guest.interface,  namespace_of_link(guest)};
     if (!is_physical) ask_router(from_guest, probes);
     if (const network::Row* dhcp = model_.reference(*guest.port, "dhcpv4-options"))
       if (const auto subnet = Prefix::parse(dhcp->text("cidr"));
