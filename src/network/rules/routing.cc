@@ -111,6 +111,22 @@ void check_address_mode(Report& report, const Row& port) {
       .advise("write `slaac`, `dhcpv6_stateful` or `dhcpv6_stateless`");
 }
 
+/// OVN drops packets from the broadcast address of each IPv4 network of a router, and takes the upper address
+/// of a /31 for one. Between two routers of OVN, one of them has to have that address.
+void check_upper_neighbour(Report& report, const Row& router, const Row& port) {
+  if (report.model.is_complete() || port.is_set("peer")) return;
+  for (const Prefix& own : networks_of(port)) {
+    if (own.address.v6 || own.length != 31 || own != own.network()) continue;
+    const Ip upper{false, own.address.value + 1};
+    report
+        .warning(
+            "peer-at-broadcast-address", port, "networks",
+            fmt::format("router `{}` drops packets from {}, which OVN takes for the broadcast address of {}",
+                        router.label(), upper.text(), own.text()))
+        .advise(fmt::format("swap the addresses, so that the router has {}/31, or use a /30", upper.text()));
+  }
+}
+
 }  // namespace
 
 void check_routes(Report& report) {
@@ -131,6 +147,7 @@ void check_routing(Report& report) {
     const std::span<const Row> ports = report.model.children(router, catalog::logical_router_port());
     check_overlaps(report, ports);
     for (const Row& port : ports) check_address_mode(report, port);
+    for (const Row& port : ports) check_upper_neighbour(report, router, port);
     const std::span<const Row> policies = report.model.children(router, catalog::router_policy());
     if (policies.empty()) continue;
     const NetworkIndex networks = connected_networks(report.model, router);
