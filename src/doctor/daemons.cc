@@ -12,6 +12,7 @@
 #include "resources/central/rbac.h"
 #include "resources/central/upgrade.h"
 #include "resources/daemon.h"
+#include "resources/host/host_releases.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/paths.h"
@@ -337,6 +338,12 @@ void judge_versions(const Patient& patient, Examination& found) {
     judge_running_versions(patient, node->name, found);
   for (const NodeSpec* node : patient.desired().nodes_in_file_order())
     judge_unattended(patient, node->name, found);
+  for (const NodeSpec* node : patient.desired().nodes_in_file_order())
+    if (const std::string why = resources::why_netavark_is_too_old(*node, patient.facts()); !why.empty())
+      found.warn(node->name, why,
+                 "upgrade netavark and podman on that node; Debian 13 has suitable versions");
+  for (std::string& note : resources::warnings_of_untested_releases(patient.desired(), patient.facts()))
+    found.notes.push_back(std::move(note));
   found.passed = fmt::format("{}{}{} installed and running on all nodes", ovn, ovn.empty() ? "" : ", ", ovs);
 }
 

@@ -606,6 +606,22 @@ TEST(DoctorVersions, no_held_northd_is_to_be_started_anew_before_the_databases_a
   EXPECT_TRUE(mend().starts_with("leave it running")) << mend();
 }
 
+TEST(DoctorVersions, an_untested_system_is_a_note_and_an_old_netavark_a_warning) {
+  Ward ward;
+  ward.edit<HostSeen>("n2", HostLook{}, [](HostSeen& host) {
+    host.os_id = "ubuntu";
+    host.os_codename = "resolute";
+  });
+  EXPECT_EQ(ward.not_passed(), Slugs{});
+  const Checkup checkup = ward.all();
+  const auto versions = std::ranges::find(checkup.checks, "versions", &Examination::check);
+  ASSERT_EQ(versions->notes.size(), 1U);
+  EXPECT_TRUE(versions->notes.front().contains("Ubuntu resolute (on n2)"));
+  ward.desired.nodes.at("n2").podman.networks = {"web"};
+  ward.see("n2", PackageLook{"netavark"}, PackageSeen{"1.4.0-3"});
+  EXPECT_TRUE(ward.check("versions").starts_with("WARN n2: n2 has netavark 1.4.0, but containers need 1.6"));
+}
+
 TEST(DoctorVersions, tells_who_lets_apt_upgrade_by_itself) {
   Ward ward;
   ward.see("n2", UnattendedLook{}, TextSeen{"openvswitch-common ovn-common\n"});

@@ -28,6 +28,7 @@
 #include "resources/context.h"
 #include "resources/host/authority.h"
 #include "resources/host/certificate.h"
+#include "resources/host/host_releases.h"
 #include "resources/host/mark.h"
 #include "resources/nb/deployment.h"
 #include "resources/nb/roster.h"
@@ -110,6 +111,10 @@ void add_warnings(Plan& plan, const resources::Context& context, std::vector<std
   warn(resources::warnings_of_certificates(context));
   warn(resources::warnings_of_bgp(context));
   warn(resources::warnings_of_provider(desired, facts));
+  warn(resources::warnings_of_untested_releases(desired, facts));
+  for (const NodeSpec* node : desired.nodes_in_file_order())
+    if (std::string why = resources::why_netavark_is_too_old(*node, facts); !why.empty())
+      plan.warnings.push_back(std::move(why));
   if (desired.central.rbac_where_possible && !uses_rbac(context))
     plan.warnings.push_back("`rbac` is off: " +
                             resources::why_no_rbac(desired, context.placement.centrals, facts));

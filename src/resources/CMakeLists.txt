@@ -12,7 +12,7 @@ kiln_layer(resources RANK 5
     clients/incus.cc clients/service.cc
     host/apt.cc host/authority.cc host/certificate.cc host/guard.cc host/holders.cc host/logging.cc
     host/mark.cc host/modes.cc host/openvswitch_package.cc host/own_certificate.cc host/package_files.cc
-    host/packages.cc host/tls_checks.cc host/trust.cc
+    host/host_releases.cc host/packages.cc host/tls_checks.cc host/trust.cc
     nb/api_sequence.cc nb/deployment.cc nb/global_options.cc nb/overlay_networks.cc nb/roster.cc nb/rows.cc
     ovs/bridge.cc ovs/bridge_ports.cc ovs/bridge_steps.cc ovs/bridge_unit.cc
     ovs/host_links.cc ovs/chassis.cc
@@ -31,7 +31,7 @@ kiln_layer(resources RANK 5
   LINK nlohmann_json::nlohmann_json
   TESTS
     ../pki/workbench_for_test.cc resource_for_test.cc operation_text_for_test.cc kinds_test.cc maintenance_test.cc placement_test.cc
-    bgp/bgp_test.cc
+    bgp/bgp_test.cc host/host_releases_test.cc
     host/certificate_test.cc host/logging_test.cc host/openvswitch_package_test.cc host/packages_test.cc host/trust_test.cc host/authority_test.cc host/mark_test.cc host/tls_checks_test.cc
     central/client_test.cc central/database_test.cc central/unwanted_database_test.cc central/trace_test.cc central/election_timer_test.cc central/firewall_test.cc central/listener_test.cc central/northd_test.cc central/reach_test.cc central/release_notes_test.cc central/schema_test.cc central/upgrade_test.cc central/quorum_needed_test.cc
     ovs/bridge_test.cc ovs/host_links_test.cc

@@ -31,5 +31,19 @@ TEST_P(BringUp, OneApplyThenNothingToDo) {
 
 INSTANTIATE_TEST_SUITE_P(Nodes, BringUp, ::testing::Values(1, 2, 3, 5));
 
+TEST(UntestedOvn, IsOnlyAWarningEvenIfStrict) {
+  Lab lab(deployment(1));
+  lab.desired.safety.strict = true;
+  lab.apply();
+  EXPECT_THAT(lab.plan().plan.warnings, IsEmpty());
+  for (auto& [package, version] : lab.cluster.host("n1").packages)
+    if (package.starts_with("ovn-")) version = "26.09.0-1";
+  const engine::Planned planned = lab.plan();
+  EXPECT_THAT(planned.plan.warnings,
+              ::testing::Contains(
+                  "kiln was not tested with OVN 26.09.0 (on n1); the newest tested release is OVN 26.03"));
+  EXPECT_FALSE(planned.diags.has_errors());
+}
+
 }  // namespace
 }  // namespace kiln::test

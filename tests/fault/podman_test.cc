@@ -38,6 +38,14 @@ TEST(Podman, IsInstalledChangedAndRemovedWhereverKilnIsKilled) {
   }
 }
 
+TEST(Podman, ThePlanWarnsOfAnOldNetavark) {
+  Lab lab(with_networks({"ls1"}));
+  EXPECT_THAT(lab.plan().plan.warnings, Not(Contains(HasSubstr("netavark"))));
+  lab.cluster.host("n2").packages["netavark"] = "1.4.0-3";
+  EXPECT_THAT(lab.plan().plan.warnings,
+              Contains(HasSubstr("n2 has netavark 1.4.0, but containers need 1.6")));
+}
+
 TEST(Podman, ThePlanOfAnotherVersionInstallsTheRunningKiln) {
   Lab lab(with_networks({"ls1"}));
   const engine::Planned planned = lab.plan();

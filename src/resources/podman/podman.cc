@@ -141,9 +141,13 @@ class PodmanResource : public Resource {
 
   std::vector<Probe> probes() const override {
     // Only the northbound database knows the addresses that kiln has allocated.
-    return {{host(), podman_files_look()},       {host(), UnitLook{kSweepUnit}},
-            {host(), outdated_look(kSweepUnit)}, {host(), interfaces_look()},
-            {kController, ProgramLook{}},        {kCluster, switch_ports_look()}};
+    return {{host(), podman_files_look()},
+            {host(), UnitLook{kSweepUnit}},
+            {host(), outdated_look(kSweepUnit)},
+            {host(), PackageLook{"netavark"}},  // for why_netavark_is_too_old()
+            {host(), interfaces_look()},
+            {kController, ProgramLook{}},
+            {kCluster, switch_ports_look()}};
   }
   std::vector<Need> needs() const override {
     return {{mark_id(host()), "a host is marked as managed before any other change"},
