@@ -169,7 +169,10 @@ void judge_provider_rows(const Patient& patient, Examination& found) {
   const auto differences = engine::find_provider_row_troubles(patient.desired(), patient.facts());
   if (!differences) found.unknown("OVN_Northbound", differences.error().text());
   for (const Finding& difference : differences.value_or(std::vector<Finding>()))
-    found.add(Health::fail, "provider", difference);
+    if (difference.severity == Health::pass)
+      found.notes.push_back(difference.evidence + "; " + difference.fix);
+    else
+      found.add(Health::fail, "provider", difference);
   note_disabled_objects(patient.context, found);
   note_closed_ports(patient.context, found);
 }

@@ -84,7 +84,8 @@ class Reconciler {
                             .id = shown.second,
                             .name = object == nullptr ? "" : text(object->doc, "name"),
                             .changes = changes.describe(store_),
-                            .obstacle = changes.obstacle});
+                            .obstacle = changes.obstacle,
+                            .is_outdated = only_adds_router_replies(store_, owner, changes)});
     plan_.add(std::move(changes));
   }
 

@@ -17,6 +17,7 @@ struct Difference {
   std::string name;                  ///< of the object, or ""
   std::vector<std::string> changes;  ///< what the transaction does
   std::string obstacle;              ///< why other rows cannot be corrected, or ""
+  bool is_outdated = false;          ///< the rows are as an earlier release wrote them
 
   /// "port web1 (ID)"
   std::string subject() const { return kind + ' ' + (name.empty() ? id : name + " (" + id + ')'); }

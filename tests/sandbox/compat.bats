@@ -47,7 +47,7 @@ lacks_only_defaults() { # [ARGUMENT…]
   kiln plan --json "$@" | python3 -c 'import json, sys
 for change in json.load(sys.stdin)["changes"]:
     options = all(each["path"].startswith("options:") and each["from"] is None for each in change["attributes"])
-    acl = "/no-resolver." in change["resource"] or change["resource"].endswith("/inbound.spoofed")
+    acl = "/no-resolver." in change["resource"] or change["resource"].endswith(("/inbound.spoofed", "/ingress.router-replies"))
     assert change["verb"] == "update" and options or change["verb"] == "create" and acl, change'
 }
 
@@ -124,7 +124,9 @@ provider_sample() { "$root/tests/compat/provider_sample.py" "$1" "$samples/exter
     file=$(unpack_sources "$plan")
     kiln sandbox up --ovn 25.03
     run -0 kiln apply --sandbox "$plan"
-    run -0 kiln plan --sandbox --detailed-exitcode "$file"
+    kiln plan --sandbox --json "$file" | python3 -c 'import json, sys
+for change in json.load(sys.stdin)["changes"]:
+    assert change["verb"] == "create" and change["resource"].endswith("/ingress.router-replies"), change'
     kiln sandbox down
   done
 }

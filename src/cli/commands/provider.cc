@@ -244,7 +244,8 @@ ExitCode sync_provider(const Wanted& wanted, const Arguments& arguments, World& 
   const std::string objects = count_of(
       count_with([](const serve::Difference& one) { return !one.changes.empty(); }), "object", "objects");
   if (!found.transaction.empty()) {
-    if (arguments.check) return ExitCode::pending;
+    const bool is_only_outdated = std::ranges::all_of(found.differences, &serve::Difference::is_outdated);
+    if (arguments.check) return is_only_outdated ? ExitCode::done : ExitCode::pending;
     if (engine::needs_apply(desired, found))
       return screen.fail(ExitCode::failed, "the configuration has other gateway nodes than the servers use",
                          "run `kiln apply`, which prepares the nodes before it moves the gateways");

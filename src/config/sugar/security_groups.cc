@@ -112,6 +112,10 @@ class GroupRules {
     add_default("ingress");
     add_exception("ingress", "dhcp", dhcp_reply_match(to_, members_));
     add_exception("ingress", "vrrp", vrrp_match(shared_, members_, true));
+    // A group without any egress gets no replies, and may have no ACL that makes its switch stateful.
+    if ((!group_.filters_egress() || !group_.egress.empty()) && to_.has_defaults(3))
+      add_exception("ingress", network::kRouterRepliesRole, std::string(network::kRouterReplies),
+                    "allow-related");
     for (const SecurityRule& rule : group_.ingress) add_rule("ingress", rule);
 
     to_.at(group_.places.at("egress"), origin());

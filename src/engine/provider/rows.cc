@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <functional>
 #include <set>
 #include <string>
 #include <utility>
@@ -73,7 +74,8 @@ bool has_only_objects_of(const serve::Reconciliation& now, const std::vector<ser
 
 std::vector<Finding> as_troubles(const Desired& desired, const serve::Reconciliation& found) {
   constexpr std::size_t kMostListed = 20;
-  const std::vector<serve::Difference>& differences = found.differences;
+  std::vector<serve::Difference> differences = found.differences;
+  const std::size_t outdated = std::erase_if(differences, std::mem_fn(&serve::Difference::is_outdated));
   std::vector<Finding> troubles;
   const auto add = [&](const std::string& seen, const char* mend) {
     troubles.push_back({.resource = resources::provider_rows_id(desired.cluster.name),
@@ -95,6 +97,12 @@ std::vector<Finding> as_troubles(const Desired& desired, const serve::Reconcilia
     add("the rows of " + count_of(differences.size() - kMostListed, "more object", "more objects") +
             " differ",
         sync);
+  if (outdated > 0) {
+    add("the provider has " + count_of(outdated, "security group", "security groups") +
+            " with the rows of an earlier release",
+        sync);
+    troubles.back().severity = Health::pass;
+  }
   return troubles;
 }
 

@@ -24,7 +24,7 @@ Result<> correct_provider_rows(const RunInput& desired, serve::Reconciliation fo
 
 /// Whether the facts have any row of the provider.
 bool has_provider_rows(const Facts& facts);
-/// The differences in these facts, as problems.
+/// The differences in these facts, as problems. One with Health::pass is only a note.
 Result<std::vector<Finding>> find_provider_row_troubles(const Desired& desired, const Facts& facts);
 
 /// True if a change of the configuration moves gateways. Only `kiln apply` prepares their nodes first.

@@ -3,6 +3,7 @@
 #include <array>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -30,6 +31,16 @@ std::string dhcp_requests(std::set<std::string> servers);
 /// The replies of a DHCP server other than OVN, whose own replies pass all ACLs. `ip4_condition` limits those
 /// of DHCPv4. Those of DHCPv6 are link-local.
 std::string dhcp_replies(const std::string& ip4_condition);
+/// The echo replies and ICMP errors of OVN's routers. The kernel datapath cannot write an ICMP type, so
+/// ovs-vswitchd does, and then loses the result of the next connection tracking: such a packet looks new or
+/// untracked. On a stateful switch, no host can send one, because it would be a reply, related or invalid.
+/// Multicast skips connection tracking, and a later fragment has type 0. The match avoids `ct.inv`, which
+/// some network cards cannot offload.
+inline constexpr std::string_view kRouterReplies =
+    "!eth.mcast && !ip.later_frag && (!ct.trk || ct.new || ct.est) && "
+    "(icmp4.type == {0, 3, 11} || icmp6.type == {1, 2, 3, 129})";
+/// The name of a security group's ACL with that match, after "ingress.".
+inline constexpr const char* kRouterRepliesRole = "router-replies";
 /// Joins terms with `||`, and adds the parentheses that OVN needs wherever && and || meet.
 std::string any_of_terms(const std::vector<std::string>& terms);
 

@@ -72,6 +72,8 @@ class SideReview {
       (acl.after ? new_default_ : old_default_) = &acl;
     else if (!allows(acl.any()))
       return false;
+    else if (role == network::kRouterRepliesRole)  // it admits no connection
+      implied_.push_back(&acl);
     else if (role == "dns" || role == "dhcp" || role == "vrrp" || role == "health-check")
       exceptions_.push_back(&acl);
     else

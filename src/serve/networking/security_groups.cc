@@ -100,7 +100,13 @@ void add_default_drops(const std::string& name, const Uuid& group, RowSet& rows)
 void add_security_group_rows(Call& call, const Object* /*before*/, const Object* after, RowSet& rows) {
   if (after == nullptr) return;
   rows.add_main(*after, {}, {{"name", port_group_name(call, *after)}});
-  if (!is_like_ovirts(call, *after)) add_default_drops(own_port_group_name(after->id()), after->row, rows);
+  if (is_like_ovirts(call, *after)) return;
+  const std::string name = own_port_group_name(after->id());
+  add_default_drops(name, after->row, rows);
+  rows.add(catalog::acl(), rows.uuid_for(network::kRouterRepliesRole),
+           network::security_acl(name, true, network::kInfrastructurePriority,
+                                 std::string(network::kRouterReplies), "allow-related"),
+           {}, after->row);
 }
 
 /// `seed`, with a number if a configuration has taken over the port group that it stands for.
@@ -222,6 +228,14 @@ void add_memberships(Call& call, const Object* before, const Object* after, RowS
 
 bool joins_default_group(const Json& port) {
   return flag(port, "port_security_enabled") && text(port, "device_owner") == "oVirt";
+}
+
+bool only_adds_router_replies(const Store& store, const Draft::Id& owner, const RowChanges& changes) {
+  const Uuid acl = RowSet(store, owner.first, owner.second).uuid_for(network::kRouterRepliesRole);
+  return changes.obstacle.empty() && store.row(catalog::acl(), acl) == nullptr &&
+         std::ranges::all_of(changes.edits, [&](const rows::Edit& edit) { return edit.uuid == acl; }) &&
+         std::ranges::all_of(changes.references,
+                             [&](const ReferenceChange& each) { return each.member == acl; });
 }
 
 std::map<Uuid, std::string> closed_groups(const Store& store) {

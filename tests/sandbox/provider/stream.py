@@ -112,7 +112,7 @@ def check_rows(objects):
         "Logical_Router_Port": ids("ports", is_link),
         "DHCP_Options": ids("subnets") + ids("ports", lambda port: bool(port["extra_dhcp_opts"] and port["fixed_ips"])),
         "Port_Group": ids("security-groups"),
-        "ACL": ids("security-group-rules") + ids("security-groups", lambda group: 3) + dhcp,
+        "ACL": ids("security-group-rules") + ids("security-groups", lambda group: 4) + dhcp,
         "NAT": ids("floatingips", lambda ip: bool(ip["port_id"])) + ids("routers", lambda router: inner[router["id"]] * bool(router["external_gateway_info"])),
     }
     for table, counts in wanted.items():
