@@ -289,6 +289,11 @@ void Hosts::on_frame(const std::string& interface, const Frame& frame) {
   if (talk == conversations_.end() || !talk->second.attempt->is_lost()) return;
   Conversation& conversation = talk->second;
   if (port == nullptr && forward(frame, conversation)) return;
+  Attempt& attempt = *conversation.attempt;
+  const bool is_router_echo =
+      frame.kind == FrameKind::reply && frame.protocol == Protocol::icmp && attempt.receiver.empty();
+  if ((is_router_echo || frame.mtu != 0) && attempt.doubt.empty() && testbed_.chassis().may_use_kernel())
+    attempt.doubt = answer_depends_on_datapath(*attempt.probe, frame, port, forwarding_);
   if (frame.kind == FrameKind::refusal) return on_refusal(frame, conversation);
   // OVN itself answers some requests. Any other packet must be the one that is on its way.
   const FrameKind awaited = conversation.last.frame.kind;

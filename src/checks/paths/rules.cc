@@ -14,6 +14,7 @@
 #include "checks/probes/probe.h"
 #include "match/fields.h"
 #include "match/parse.h"
+#include "network/recipes/security_acls.h"
 #include "ovsdb/value.h"
 
 namespace kiln::checks {
@@ -93,7 +94,7 @@ Rules::Rules(const Network& network) : network_(network), matcher_(network) {
       if (!parsed.expression) continue;
       Rule& rule = rules_[uuid] = {table, uuid, std::move(*parsed.expression),
                                    effect_of_action(text_in(row, "action"))};
-      rule.leaves = match::leaves(rule.match);
+      if (!text_in(row, "match").ends_with(network::kRouterReplies)) rule.leaves = match::leaves(rule.match);
       rule.rank.priority = column(row, "priority").as_integer().value_or(0);
       if (rule.table == "ACL") {
         rule.rank = network::rank_of({catalog::acl(), row});

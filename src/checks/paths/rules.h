@@ -33,6 +33,7 @@ struct Rule {
   std::string jumps_to = {};  ///< the pipeline of a policy's `jump_chain`, or ""
   /// Only another router has that chain. ovn-northd skips the jump unless it has seen that router first.
   bool jumps_to_other_router = false;
+  /// Empty for a security group's ACL for the replies of routers, which tells no packets of hosts apart.
   std::vector<match::Leaf> leaves = {};
 
   bool is_on(const Uuid& datapath) const;

@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
+#include <string_view>
 #include <vector>
 
 #include "catalog/catalog.h"
+#include "network/filters.h"
 #include "network/translations.h"
 
 namespace kiln::checks {
@@ -71,6 +74,54 @@ std::string route_between(const Ip& outer, const Frame& request, const network::
   return "";
 }
 
+Packet packet_of_router(const Frame& answer, const Port& receiver, const Network& network) {
+  const bool v6 = answer.source.v6;
+  Packet packet = plain_packet({End::outside(answer.destination), End::outside(answer.source), {}}, false);
+  set_addresses(packet, ".src", std::array{answer.source});
+  set_addresses(packet, ".dst", std::array{answer.destination});
+  if (answer.kind == Frame::Kind::refusal) {
+    packet.values[v6 ? "icmp6.type" : "icmp4.type"] = {v6 ? 2U : 3U};
+    packet.values["icmp4.code"] = {4};
+  }
+  for (const RouterLink& link : network.switches().at(receiver.on).routers)
+    if (link.mac == answer.source_mac) packet.inport.hosts.push_back(&link.port);
+  packet.inport.link = packet.inport.hosts.empty();
+  packet.outport = {{&receiver}};
+  return packet;
+}
+
+/// Names what may drop the packet among these ACLs, or returns "".
+std::string possible_drop(const std::vector<const Rule*>& acls, const Packet& packet, const Rules& rules) {
+  const Rule* decisive = nullptr;  // the first of its tier that must match
+  for (const Rule* const acl : acls) {
+    if (decisive != nullptr && decisive->rank.order() != acl->rank.order()) {
+      if (decisive->effect == Rule::Effect::allows) break;
+      if (decisive->rank.tier == acl->rank.tier) continue;
+      decisive = nullptr;
+    }
+    if (acl->effect == Rule::Effect::drops && rules.matcher().may_match(acl->match, packet))
+      return rules.text(*acl);
+    if (decisive == nullptr && rules.matcher().must_match(acl->match, packet)) decisive = acl;
+  }
+  const bool is_allowed = decisive != nullptr && decisive->effect == Rule::Effect::allows;
+  return is_allowed || !network::drops_by_default(rules.network().model()) ? "" : "`default_acl_drop`";
+}
+
+/// Names what may drop a packet for a port if connection tracking does not take it for a reply, or returns
+/// "".
+std::string drop_without_state(Packet packet, const Uuid& on, const Rules& rules) {
+  const Rules::Pipelines& pipelines = rules.pipelines_of(on);
+  if (pipelines.empty()) return "";
+  const auto found = pipelines.find("to-lport");
+  const std::vector<const Rule*> acls = found == pipelines.end() ? std::vector<const Rule*>() : found->second;
+  for (const std::string_view state : {"", "ct.trk ct.new"}) {
+    for (const char* const flag : {"ct.trk", "ct.new", "ct.est", "ct.rel", "ct.rpl", "ct.inv"})
+      packet.values[flag] = {state.contains(flag) ? 1U : 0U};
+    if (std::string drop = possible_drop(acls, packet, rules); !drop.empty()) return drop;
+  }
+  return "";
+}
+
 }  // namespace
 
 const Translation* hairpin_taking_reply(const Probe& probe, const Frame& request, const Port& target,
@@ -124,6 +175,27 @@ std::string reply_depends_on_chassis(const Probe& probe, const Frame& request, c
     }
   }
   return "";
+}
+
+std::string answer_depends_on_datapath(const Probe& probe, const Frame& answer, const Port* receiver,
+                                       const Forwarding& forwarding) {
+  const bool is_echo = answer.kind == Frame::Kind::reply;
+  const auto is_translated = [](const Course& course) {
+    return course.sources.size() > 1 || course.destinations.size() > 1;
+  };
+  if (is_echo && std::ranges::any_of(forwarding.follow(probe), is_translated))
+    return "the result depends on the datapath: the kernel may not reverse NAT for the echo reply of a "
+           "router; "
+           "ping a host instead";
+  if (receiver == nullptr) return "";
+  const std::string drop = drop_without_state(packet_of_router(answer, *receiver, forwarding.network()),
+                                              receiver->on, forwarding.rules());
+  if (drop.empty()) return "";
+  return fmt::format(
+      "the result depends on the datapath: in the kernel, the {} of a router has no connection state, so {} "
+      "may "
+      "drop it; allow ICMP from {} to {}",
+      is_echo ? "echo reply" : "ICMP error", drop, answer.source.text(), receiver->label);
 }
 
 }  // namespace kiln::checks

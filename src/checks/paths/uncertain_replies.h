@@ -23,4 +23,10 @@ std::string reply_depends_on_hairpin(const Probe& probe, const Frame& request, c
 std::string reply_depends_on_chassis(const Probe& probe, const Frame& request, const Port& target,
                                      const Forwarding& forwarding);
 
+/// The kernel datapath loses the result of the first connection tracking after a router has written an ICMP
+/// packet (see network::kRouterReplies). `answer` is the echo reply, or the error about a large packet, as it
+/// has arrived at `receiver`, which is null for an outside host.
+std::string answer_depends_on_datapath(const Probe& probe, const Frame& answer, const Port* receiver,
+                                       const Forwarding& forwarding);
+
 }  // namespace kiln::checks

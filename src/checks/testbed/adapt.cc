@@ -159,8 +159,11 @@ std::string node_called(const auto& nodes, const std::string& name) {
 
 Chassis::Chassis(const Desired& desired, std::set<std::string> down)
     : down_(std::move(down)), knows_all_(desired.mode() == Mode::hosts) {
-  for (const auto& [name, node] : desired.nodes)
-    nodes_[name] = node.stays() && !node.drained() && (node.auto_services || node.has("chassis"));
+  for (const auto& [name, node] : desired.nodes) {
+    const bool is_chassis = node.stays() && (node.auto_services || node.has("chassis"));
+    nodes_[name] = is_chassis && !node.drained();
+    if (is_chassis) datapaths_.insert(node.integration_datapath());
+  }
   for (const auto& [name, node] : desired.dead) nodes_[name] = false;
 }
 

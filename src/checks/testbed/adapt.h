@@ -34,6 +34,8 @@ class Chassis {
   bool fails(const std::string& name) const;
   /// False if kiln knows all chassis, and at most one of them stays up.
   bool several_may_be_up() const;
+  /// False if the configuration has chassis, and gives all of them the userspace datapath.
+  bool may_use_kernel() const { return datapaths_.empty() || datapaths_.contains("system"); }
   /// True if the configuration runs its own databases and has no node of this name or host name.
   bool is_unknown(const std::string& name) const;
   /// The same for a comma-separated list, as in `requested-chassis`.
@@ -42,6 +44,7 @@ class Chassis {
  private:
   std::set<std::string> down_;
   std::map<std::string, bool> nodes_;  ///< whether each runs a chassis
+  std::set<std::string> datapaths_;
   bool knows_all_ = false;
 };
 
