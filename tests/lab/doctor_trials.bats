@@ -163,7 +163,7 @@ state() {
   for match in udp icmp4; do on n1 ovn-nbctl --type=switch acl-del db from-lport 32000 "$match"; done
   [ "$status" = 0 ]
   shows "drops requests to DHCP: w-db1 on n2"
-  shows "drops requests to the router 10.0.2.1: w-db1 on n2"
+  shows "drops pings to the router 10.0.2.1 or their replies: w-db1 on n2"
 }
 
 @test "an unmanaged guest without its address or iface-id, and a next hop with less than the uplink's MTU" {

@@ -28,7 +28,7 @@ constexpr Ip kGuestProbeSource{false, 0xa9fe00fe};
 struct ServiceProbe {
   std::string service;
   const Answers* answers;
-  bool may_be_rerouted = false;
+  bool is_ping = false;  ///< a policy may reroute it
 };
 
 struct GuestProbes {
@@ -206,17 +206,20 @@ class InterfaceTrial {
 
   bool judge_services(const GuestProbes& probes) {
     const Guest& guest = *probes.guest;
-    for (const auto& [service, answers, may_be_rerouted] : probes.services) {
+    for (const auto& [service, answers, is_ping] : probes.services) {
       if (answers->count > 0) ++answered_requests_;
       if (!answers->is_lost()) continue;
       const std::string& flow = answers->dropping_flow;
       // Table 65 has the output to the interface.
       if (flow == "?" ||
           (flow.contains("cookie 0x") && !flow.starts_with("table 0:") && !flow.starts_with("table 65:"))) {
-        notes_["a logical flow, such as an ACL, drops requests to " + service].push_back(guest.place());
+        // The trace of a ping includes the router's reply, which has no connection state in the kernel.
+        const std::string lost =
+            is_ping ? "pings to " + service + " or their replies" : "requests to " + service;
+        notes_["a logical flow, such as an ACL, drops " + lost].push_back(guest.place());
         continue;
       }
-      if (flow.empty() && may_be_rerouted) {
+      if (flow.empty() && is_ping) {
         notes_[service + " answers no ping, although br-int forwards it"].push_back(guest.place());
         continue;
       }
