@@ -98,6 +98,7 @@ class Jobs:
             "cmake": lambda: self.needs.configured(preset),
             "kiln": lambda: self.needs.built(preset, "kiln"),
             "linters": lambda: self.needs.tools("linters"),
+            "linux": lambda: [self.needs.base_image("--kernel=built")],
             "npm": lambda: self.needs.tools("npm"),
             "ovn": lambda: (self.needs.ovn(preset, MAIN_RELEASE, *OTHER_RELEASES)
                             + self.needs.packages("tests/sandbox/packages.txt", "tests/guests/packages.txt")),

@@ -4,7 +4,7 @@ import tomllib
 import unittest
 
 import jsonschema
-from testbed import Connection, Testbed
+from testbed import DATAPATH, Connection, Testbed
 from testbed.configuration import ROOT
 from testbed.waiting import wait_for
 
@@ -66,10 +66,12 @@ class Drops(unittest.TestCase):
             ("db/ingress.would-drop", "a/web1", "b/db1", "tcp/5432"), ("db/ingress.would-drop", "a/web2", "b/db1", "tcp/5432"),
             ("db/ingress.would-drop", "a/ops", "b/db1", "icmp"), ("db/ingress.would-drop", "a/web1", "b/db1", "udp/161"),
             ("db/egress.would-drop", "b/db1", "a/ops", "udp/514"), ("web/ingress.drop", "a/ops", "a/web1", "tcp/22"),
-            ("web/ingress.drop", "a/ops", "a/web2", "udp/69"), ("web/ingress.drop", "a/ops", "a/web2", "fragment"),
+            ("web/ingress.drop", "a/ops", "a/web2", "udp/69"),
             ("a/telnet-is-refused-by-a-rule-whose-name-is-longer-than-ovn-keeps", "a/ops", "a/web1", "tcp/23"),
             ("a/arp", "a/ops", "10.0.1.99", "arp"),
         }
+        if DATAPATH == "netdev":  # the kernel reassembles the datagram before the ACLs
+            expected.add(("web/ingress.drop", "a/ops", "a/web2", "fragment"))
         wait_for(lambda: self.flows() >= expected, lambda: f"{expected - self.flows()} in {self.drops('--full')}")
         self.assertEqual(self.flows(), expected)
 

@@ -113,7 +113,7 @@ class Host:
         """Connects a new interface to a new interface of another host. Both have MTU 1500."""
         address = f"address {mac}" if mac else ""
         self.ip(f"link add name {interface} {address} type veth peer name {peer_interface} netns {peer.init.pid}")
-        # The userspace datapath neither completes checksums nor splits large segments.
+        # The userspace datapath neither completes checksums nor splits large segments. In the kernel, they would pass any MTU.
         self.run("ethtool", "--offload", interface, "tx", "off")
         self.sysctl(f"ipv6/neigh/{interface}/retrans_time_ms", 100)
         self.ip(f"link set dev {interface} up")

@@ -3,7 +3,7 @@ import json
 import shutil
 
 from .host import Host
-from .switch import Switch
+from .switch import DATAPATH, Switch
 from .waiting import wait_for
 
 
@@ -72,7 +72,7 @@ class Chassis(Switch):
         self.add_bridge("br-int", "fail_mode=secure")
         self.configure({
             "system-id": name, "hostname": name, "ovn-remote": central.southbound, "ovn-encap-type": "geneve",
-            "ovn-encap-ip": self.tunnel_address, "ovn-bridge-datapath-type": "netdev", "ovn-bridge-mappings": ",".join(mappings),
+            "ovn-encap-ip": self.tunnel_address, "ovn-bridge-datapath-type": DATAPATH, "ovn-bridge-mappings": ",".join(mappings),
         })
         self.start("ovn-controller", "--pidfile")
 

@@ -1,6 +1,11 @@
-"""A host that runs Open vSwitch with the userspace datapath."""
+"""A host that runs Open vSwitch."""
+import os
+
 from .host import Host
 from .waiting import wait_for
+
+# tests/guests/in-kernel sets "system", the kernel's datapath. Each network namespace then has its own.
+DATAPATH = os.environ.get("KILN_GUESTS_DATAPATH", "netdev")
 
 
 class Switch(Host):
@@ -17,7 +22,7 @@ class Switch(Host):
         wait_for(socket.exists, f"the database of {name}")
         self.vsctl("--retry", "--no-wait", "init", "--", "set", "Open_vSwitch", ".",
                    "other_config:n-handler-threads=1", "other_config:n-revalidator-threads=1")
-        self.start("ovs-vswitchd", "--pidfile", "--disable-system")
+        self.start("ovs-vswitchd", "--pidfile", *["--disable-system"] * (DATAPATH == "netdev"))
 
     def run(self, *command, **options):
         return super().run(*command, **{"env": self.environment, **options})
@@ -29,7 +34,7 @@ class Switch(Host):
         return self.run("ovs-vsctl", "--timeout=60", *arguments).stdout
 
     def add_bridge(self, bridge, *settings):
-        self.vsctl("add-br", bridge, "--", "set", "Bridge", bridge, "datapath_type=netdev", *settings)
+        self.vsctl("add-br", bridge, "--", "set", "Bridge", bridge, f"datapath_type={DATAPATH}", *settings)
 
     def cable_from(self, host, interface, mac=None):
         """Gives a host a new interface, and returns the name of the other end, which is not yet in a bridge."""
