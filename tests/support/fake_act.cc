@@ -158,7 +158,10 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
     // not.
     Result<Outcome> operator()(const ArmGuard&) const { return write(host, kGuardPath, "armed\n", 0644); }
     Result<Outcome> operator()(const GuardRows&) const { return Outcome{}; }
-    Result<Outcome> operator()(const AwaitSwitch&) const { return Outcome{}; }
+    Result<Outcome> operator()(const AwaitSwitch&) const {
+      sync_bridge_links(host);
+      return Outcome{};
+    }
     Result<Outcome> operator()(const RemoveLink& act) const {
       return Outcome{.changed = host.links.erase(act.link) > 0, .detail = {}};
     }

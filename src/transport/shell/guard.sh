@@ -4,7 +4,8 @@
 #     unit             NAME ACTIVE-STATE FILE-STATE
 #     paths, files/    a path a line, and those of them that were there
 #     links/NAME       an address a line
-#     before, addresses-NAME, after    commands for `ip -batch` that restore the links, their addresses and their routes
+#     before, addresses-NAME, routes4, routes6    commands for `ip -batch` that restore the links, addresses and routes
+#     settings         PATH:VALUE for each sysctl of the links
 #     rows             arguments for ovs-vsctl (bridges.sh)
 #     run              this file, and a call of wait_and_restore: what kiln-guard.service runs
 guard=/var/lib/kiln/guard
@@ -19,7 +20,9 @@ arm_guard() {
   mkdir -p "$guard/files" "$guard/links"
   printf '%s\nwait_and_restore %s %s\n' "$1" "$2" "$(cat /proc/sys/kernel/random/boot_id)" >"$guard/run"
   unit=$3
-  echo "$unit $(systemctl is-active -- "$unit") $(systemctl is-enabled -- "$unit" 2>/dev/null)" >"$guard/unit"
+  ran=$(systemctl show -P ActiveState -- "$unit")
+  enabled=$(systemctl show -P UnitFileState -- "$unit")
+  echo "$unit $ran $enabled" >"$guard/unit"
   shift 3
   while [ "$1" != -- ]; do
     printf '%s\n' "$1"
@@ -47,20 +50,29 @@ save_link() {
   read -r flags <"/sys/class/net/$1/flags"
   if [ $((flags & 1)) = 1 ]; then up=up; else up=down; fi
   printf 'link set dev %s %s\n' "$1" "mtu $mtu" "$1" "$up" >>"$guard/before"
-  listed=$(ip -o address show dev "$1" scope global)
+  for directory in /proc/sys/net/ipv[46]/conf/"$1"; do
+    [ ! -d "$directory" ] || grep -r --exclude=stable_secret . "$directory"
+  done >>"$guard/settings"
+  listed=$(ip -o address show dev "$1")
   printf '%s' "$listed" | tr -d "\\\\" | awk -v link="$1" '{
     line = "address add " $4 " dev " link
     for (i = 5; i <= NF; i++) {
-      if ($i ~ /^(peer|brd|metric|valid_lft|preferred_lft)$/) { sub(/sec$/, "", $(i + 1)); line = line " " $i " " $(i + 1) }
+      if ($i ~ /^(peer|brd|metric|scope|valid_lft|preferred_lft)$/) { sub(/sec$/, "", $(i + 1)); line = line " " $i " " $(i + 1) }
       if ($i ~ /^(noprefixroute|nodad)$/) line = line " " $i
       if (index($i, link ":") == 1) line = line " label " $i
     }
     print line }' >"$guard/addresses-$1"
-  routes=$(ip -o route show table all dev "$1")
+  for family in 4 6; do save_routes "$1" "$family" >>"$guard/routes$family"; done
+}
+
+# save_routes LINK FAMILY   `ip route show dev` would leave out the routes with several next hops. IPv6 keeps the other next
+# hops of such a route, so it is replaced. A next hop object goes with its link, so the route names the next hop itself.
+save_routes() {
+  routes=$(ip -o "-$2" route show table all)
+  routes=$(printf '%s\n' "$routes" | tr -d "\\\\" | awk -v link=" dev $1 " 'index($0 " ", link) && !/ proto kernel/' |
+    sed -E 's/ (linkdown|dead|nhid [0-9]+)//g; s/(expires [0-9]+)sec/\1/; /nexthop/{s/^/route replace /;b}; s/^/route add /')
   # A gateway needs the route to its network first.
-  for order in '/ via /d' '/ via /!d'; do
-    printf '%s\n' "$routes" | sed -E "/^$| proto kernel/d; $order; s/ (linkdown|dead)//; s/(expires [0-9]+)sec/\1/; s/.*/route add & dev $1/"
-  done >>"$guard/after"
+  for order in '/ via /d' '/ via /!d'; do printf '%s\n' "$routes" | sed "$order"; done
 }
 
 disarm_guard() {
@@ -117,11 +129,7 @@ put_back() {
   if [ -e "$guard/rows" ]; then
     xargs -d '\n' -a "$guard/rows" ovs-vsctl --retry -t 60 && sync /etc/openvswitch/conf.db || code=1
   fi
-  replay before
-  for kept in "$guard"/links/*; do
-    [ ! -e "$kept" ] || put_addresses_back "${kept##*/}" || code=1
-  done
-  replay after
+  put_links_back
   read -r unit ran enabled <"$guard/unit"
   rm -f "/run/$unit.outdated"
   if [ -e "/etc/systemd/system/$unit" ] || [ -e "/lib/systemd/system/$unit" ]; then
@@ -140,8 +148,21 @@ put_back() {
   return $code
 }
 
-# replay FILE   The commands fail for what is already in place.
-replay() { [ ! -e "$guard/$1" ] || ip -force -batch "$guard/$1" 2>/dev/null || true; }
+# Sets `code` to 1 if it fails.
+put_links_back() {
+  [ ! -e "$guard/settings" ] || while IFS=: read -r path value; do
+    [ "$(cat "$path")" = "$value" ] || echo "$value" >"$path" || true # the link may be gone
+  done <"$guard/settings" 2>/dev/null
+  replay before
+  for kept in "$guard"/links/*; do
+    [ ! -e "$kept" ] || put_addresses_back "${kept##*/}" || code=1
+  done
+  replay routes4 -4
+  replay routes6 -6
+}
+
+# replay FILE [OPTION]   The commands fail for what is already in place.
+replay() { [ ! -e "$guard/$1" ] || ip ${2:+"$2"} -force -batch "$guard/$1" 2>/dev/null || true; }
 
 # put_addresses_back LINK
 put_addresses_back() {
