@@ -49,15 +49,16 @@ class Bridge : public Resource {
     if (!integration && is_adopted(context, host(), spec_.name)) unit_.adopted_with = mark_;
     unit_.isolates = isolates(context.facts);
     const FileSeen* file = unit_file(context.facts);
-    restores_mark_ =
-        !unit_.adopted_with.empty() && (adopts_ || (file != nullptr && file->content == unit_.text()));
+    const bool is_earlier_plan = context.desired.defaults_version < kTolerantUnits;
+    restores_mark_ = !unit_.adopted_with.empty() &&
+                     ((adopts_ && !is_earlier_plan) || (file != nullptr && file->content == unit_.text()));
     const ovsdb::Row* own = row_named(context.facts, host(), bridges_look(), spec_.name);
     // Earlier releases wrote no unit that only restores the mark.
     has_earlier_unit_ = file != nullptr
                             ? unit_.is_earlier_text(file->content)
                             : needs_unit() && spec_.address.empty() && !has_port() && is_of(*own, cluster_);
     const bool is_unattended = context.options.keeps_leftover_flows;
-    keeps_unit_ = has_earlier_unit_ && (is_unattended || context.desired.defaults_version < kTolerantUnits);
+    keeps_unit_ = has_earlier_unit_ && (is_unattended || is_earlier_plan);
     needs_.push_back({openvswitch_id(host()), "Open vSwitch must be running to create the bridge"});
     if (changes_after_drain(node, spec_))
       needs_.push_back({chassis_id(host()), "the gateways move away first", true});

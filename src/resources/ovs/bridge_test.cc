@@ -543,6 +543,20 @@ TEST(Bridge, an_adopted_one_gets_a_unit_that_restores_its_mark_at_boot) {
   EXPECT_EQ(bench.verdict(kId), "as wanted");
 }
 
+TEST(Bridge, an_earlier_saved_plan_adopts_one_without_a_unit) {
+  Bench bench = nothing();
+  BridgeSpec& spec = bench.desired.nodes["n1"].bridges["br-phys"];
+  spec.address = spec.port = "";
+  bench.desired.cluster.adopt = true;
+  ovsdb::Row unmarked = br_phys();
+  unmarked.erase("external_ids");
+  bench.see_rows("n1", Database::open_vswitch, "Bridge", {{row(1), unmarked}});
+  bench.see_rows("n1", Database::open_vswitch, "Port", {});
+  EXPECT_EQ(bench.planned(kId).size(), 2U);
+  bench.desired.defaults_version = 2;
+  EXPECT_EQ(bench.planned(kId).size(), 1U);
+}
+
 TEST(Bridge, is_unknown_while_any_fact_is) {
   Bench bench = as_wanted();
   bench.expect_unknown_for_each_probe(kId);

@@ -129,8 +129,12 @@ std::set<std::string> HostLinks::below(const std::string& ip) const {
 bool HostLinks::may_carry_ssh(const BridgeSpec& bridge) const {
   const LinkSeen* own = host_.link_of(ssh_address());
   if (own == nullptr) return false;
-  // A routed host may use links without addresses.
-  if (own->name == "lo") return !bridge.interfaces().empty() || !nics_of(bridge.name).empty();
+  // A host whose address has no network of its own is routed, and may use links without addresses.
+  const auto is_alone = [&](const std::string& address) {
+    return address == ssh_address() + (address.contains(':') ? "/128" : "/32");
+  };
+  if (own->name == "lo" || std::ranges::any_of(own->addresses, is_alone))
+    return !bridge.interfaces().empty() || !nics_of(bridge.name).empty();
   // Packets to a router, or into a tunnel, which has no MAC address, may leave by any link with an address.
   const auto peer = IpAddress::parse(host_.ssh_peer);
   const bool is_direct =

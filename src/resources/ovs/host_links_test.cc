@@ -60,6 +60,7 @@ TEST(HostLinks, ssh_through_a_router_or_a_tunnel_may_leave_by_any_link_with_an_a
   EXPECT_FALSE(links_of({nic("eth0", kOwn), other}).may_carry_ssh(bridge_on("eth1")));
   EXPECT_TRUE(links_of({nic("wg0", kOwn), other}).may_carry_ssh(bridge_on("eth1")));
   EXPECT_TRUE(links_of({nic("lo", kOwn), nic("eth1")}).may_carry_ssh(bridge_on("eth1")));
+  EXPECT_TRUE(links_of({nic("dummy0", {"192.0.2.11/32"}), nic("eth1")}).may_carry_ssh(bridge_on("eth1")));
   const HostLinks routed = links_of({nic("eth0", kOwn), other, nic("eth2")}, "198.51.100.9");
   EXPECT_TRUE(routed.may_carry_ssh(bridge_on("eth1")));
   EXPECT_FALSE(routed.may_carry_ssh(bridge_on("eth2")));
