@@ -177,3 +177,7 @@ class ProviderGroups(unittest.TestCase):
         bed.kiln("provider", "sync", "--auto-approve")
         bed.settle()
         self.assertEqual(bed.failures(pings), [])
+
+        for rule in api.show("security_group", {"id": group})["security_group_rules"]:
+            api.request("DELETE", f"security-group-rules/{rule['id']}")
+        self.assertEqual([row for row in bed.rows("ACL") if name in row["match"] and row["action"] == "allow-related"], [])

@@ -103,6 +103,8 @@ void add_security_group_rows(Call& call, const Object* /*before*/, const Object*
   if (is_like_ovirts(call, *after)) return;
   const std::string name = own_port_group_name(after->id());
   add_default_drops(name, after->row, rows);
+  // A group without rules gets no replies, and has no other ACL that makes its switches stateful.
+  if (call.draft.first(Type::security_group_rule, "security_group_id", after->id()) == nullptr) return;
   rows.add(catalog::acl(), rows.uuid_for(network::kRouterRepliesRole),
            network::security_acl(name, true, network::kInfrastructurePriority,
                                  std::string(network::kRouterReplies), "allow-related"),
