@@ -33,6 +33,7 @@ lock_containers() { :; }
 remove_ports_without_link() { :; }
 remove_link() { echo "$1" >>removed; }
 xargs() { echo "$namespace_in_use"; }
+is_empty() { [ "$1" != "$namespace_in_use" ]; }
 """
 
 

@@ -158,7 +158,7 @@ connect_container() {
   check_port_is_free
   # shellcheck disable=SC2086 # one word for each address
   check_addresses "$mac" $addresses
-  trap 'remove_link "$link"' EXIT
+  trap 'disconnect_container "$link"' EXIT
   # podman may need minutes to prepare the container's files, before it starts the first process.
   inode=$(stat -L -c %i -- "$netns")
   echo "net:[$inode] 60" >"/run/kiln/containers/$link"
@@ -166,6 +166,7 @@ connect_container() {
   datapath=$(vsctl get Bridge br-int datapath_type)
   [ "$datapath" != netdev ] || prepare_userspace_datapath
   plug_interface "$link" "$@"
+  exec 9>&- # other containers need not wait for this port
   wait_for_flows
   trap - EXIT
 }
