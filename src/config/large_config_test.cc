@@ -74,10 +74,10 @@ TEST(LargeConfig, addresses_of_one_port) {
 TEST(LargeConfig, routes_and_networks_of_one_router) {
   constexpr std::size_t kCount = 15'000;
   const std::string networks =
-      repeated(kCount, [](std::size_t n) { return '"' + address_of(2 * n) + "/31\","; });
+      repeated(kCount, [](std::size_t n) { return '"' + address_of(2 * n + 1) + "/31\","; });
   const std::string routes = repeated(kCount, [](std::size_t n) {
     return fmt::format("[routers.r.routes.r{}]\nip-prefix = \"{}/32\"\nnexthop = \"{}\"\n", n,
-                       address_of(n + (1U << 20U)), address_of(2 * kCount - 1));
+                       address_of(n + (1U << 20U)), address_of(2 * kCount - 2));
   });
   EXPECT_EQ(findings(load_tables(kNode + ("[routers.r.ports.p]\nnetworks = [" + networks + "]\n" + routes))),
             Findings{});

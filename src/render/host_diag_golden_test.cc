@@ -83,6 +83,20 @@ const std::map<std::string, std::function<void(Hosts&)>> kCases = {
        hosts.file += "\n[nodes.n2.bgp]\ninterfaces = [\"eth2\"]\nvrf = 10\n";
        hosts.facts.set({"n2", VrfLook{10}}, TextSeen{"vrf blue 10\n"});
      }},
+    {"bridge-of-host-setup",
+     [](Hosts& hosts) {
+       hosts.file += "\n[nodes.n1.bridges.br0]\nport = \"eth0\"\nmtu = 9000\n";
+       hosts.n1.links.push_back(hosts.n1.links[0]);
+       hosts.n1.links.back().name = "br0";
+       hosts.n1.links[0].addresses = {};
+       const auto see = [&](const Look& look, ovsdb::Row row, std::uint8_t number) {
+         hosts.facts.set({"n1", look}, RowsSeen(ovsdb::Table{{numbered(number), std::move(row)}}));
+       };
+       see(resources::bridges_look(), {{"name", "br0"}, {"ports", numbered(2)}}, 1);
+       see(resources::ports_look(), {{"name", "eth0"}, {"interfaces", numbered(3)}}, 2);
+       see(resources::interfaces_look(), {{"name", "eth0"}}, 3);
+       hosts.facts.set({"n1", FileLook{"/etc/systemd/system/kiln-bridge-br0.service"}}, Absent{});
+     }},
     {"clock-off", [](Hosts& hosts) { hosts.n1.time_ms -= 90000; }},
     {"disk-almost-full",
      [](Hosts& hosts) {
