@@ -89,9 +89,11 @@ vm_boot() {
   exit 0
 }
 
-# /dev/kvm can exist and still refuse a machine, for example under another hypervisor.
+# /dev/kvm can exist and still refuse a machine, for example under another hypervisor. Without the processor's support for
+# virtualisation, it may accept the machine and then fail to run Debian's kernel.
 kvm_works() {
-  [ -w /dev/kvm ] && qemu-system-x86_64 -accel kvm -cpu host -nodefaults -display none -S -monitor stdio <<< quit &> /dev/null
+  [ -w /dev/kvm ] && grep -qwE 'vmx|svm' /proc/cpuinfo &&
+    qemu-system-x86_64 -accel kvm -cpu host -nodefaults -display none -S -monitor stdio <<< quit &> /dev/null
 }
 
 # Keeps the connection of `lab exec` open until the boot ends. The address is QEMU's end of the serial port.
