@@ -1,4 +1,5 @@
 """The ICMP packets of routers reach guests, and checks about them are true, on both datapaths."""
+import os
 import socket
 import struct
 import tomllib
@@ -29,6 +30,10 @@ router = "peer"
 [switches.c]
 subnet = "10.0.3.0/24"
 router = "other"
+[switches.d]
+subnet = "10.0.4.0/24"
+router = "narrow"
+ports.far.ip = "10.0.4.9"
 [port-groups.own]
 ports = ["a/plain", "a/allowed"]
 acls.out = { direction = "from-lport", priority = 100, match = "inport == @own && ip", action = "allow-related" }
@@ -37,8 +42,16 @@ acls.router = { direction = "to-lport", priority = 200, match = 'outport == "a-a
 [routers.peer]
 [routers.other]
 uplink = [{ physnet = "public", address = "203.0.113.3/24", gateway = "203.0.113.1", nodes = ["n1"], snat = "auto" }]
+[switches.lan]
+physnet = "public"
+ports.narrow = { type = "router", addresses = ["router"], options.router-port = "narrow-lan" }
+[routers.narrow.ports.lan]
+networks = ["203.0.113.4/24"]
+gateway-chassis.n1 = { chassis-name = "n1", priority = 1 }
+options.gateway_mtu = "1280"
 [routers.r]
 peers = ["peer"]
+routes.narrow = { ip-prefix = "10.0.4.0/24", nexthop = "203.0.113.4" }
 [[routers.r.uplink]]
 physnet = "public"
 address = ["203.0.113.2/24", "2001:db8:1::2/64"]
@@ -66,7 +79,9 @@ PINGS = [
     ("a/web1", OUTSIDE, 1400, BOTH),
     ("a/web2", OUTER_ADDRESSES[1], 1400, BOTH),
     ("a/open", OUTSIDE, 1400, BOTH),
-    ("a/plain", OUTSIDE, 1400, USERSPACE),
+    ("a/plain", OUTSIDE, 1400, BOTH),
+    ("a/open", "10.0.4.9", None, BOTH),
+    ("a/open", "10.0.4.9", 1300, NEITHER if os.environ.get("KILN_OVN_RELEASE") == "23.03" else BOTH),
 ]
 
 
@@ -80,7 +95,7 @@ class Groups(unittest.TestCase):
     def setUpClass(cls):
         cls.bed = cls.enterClassContext(Testbed(NETWORK))
         cls.bed.apply()
-        cls.bed.boot(*(f"a/{name}" for name in tomllib.loads(NETWORK)["switches"]["a"]["ports"]))
+        cls.bed.boot("d/far", *(f"a/{name}" for name in tomllib.loads(NETWORK)["switches"]["a"]["ports"]))
         cls.hosts = cls.bed.guests | {OUTSIDE: cls.bed.outside.host(*OUTER_ADDRESSES)}
 
     def results(self, configuration):
@@ -91,6 +106,8 @@ class Groups(unittest.TestCase):
         return {ping[:3]: result["result"] for ping, result in zip(PINGS, results, strict=True)}
 
     def test_guests_have_the_results_of_the_table(self):
+        # OVN holds the first packet until it has resolved the next hop, and then the kernel does not lose the reply.
+        self.hosts["a/open"].run("ping", "-nc2", "-w5", "-i0.5", "203.0.113.3", check=False)
         for has_size in (False, True):  # a guest that has learned the MTU sends no large packet
             pings = [ping for ping in PINGS if bool(ping[2]) == has_size]
             for host in self.hosts.values():
@@ -178,6 +195,6 @@ class ProviderGroups(unittest.TestCase):
         bed.settle()
         self.assertEqual(bed.failures(pings), [])
 
-        for rule in api.show("security_group", {"id": group})["security_group_rules"]:
+        for rule in api.request("GET", f"security-groups/{group}")["security_group"]["security_group_rules"]:
             api.request("DELETE", f"security-group-rules/{rule['id']}")
         self.assertEqual([row for row in bed.rows("ACL") if name in row["match"] and row["action"] == "allow-related"], [])

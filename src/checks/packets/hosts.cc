@@ -292,7 +292,7 @@ void Hosts::on_frame(const std::string& interface, const Frame& frame) {
   Attempt& attempt = *conversation.attempt;
   const bool is_router_echo =
       frame.kind == FrameKind::reply && frame.protocol == Protocol::icmp && attempt.receiver.empty();
-  if ((is_router_echo || frame.mtu != 0) && attempt.doubt.empty() && testbed_.chassis().may_use_kernel())
+  if (is_router_echo && attempt.doubt.empty() && testbed_.chassis().may_use_kernel())
     attempt.doubt = answer_depends_on_datapath(*attempt.probe, frame, port, forwarding_);
   if (frame.kind == FrameKind::refusal) return on_refusal(frame, conversation);
   // OVN itself answers some requests. Any other packet must be the one that is on its way.

@@ -75,14 +75,9 @@ std::string route_between(const Ip& outer, const Frame& request, const network::
 }
 
 Packet packet_of_router(const Frame& answer, const Port& receiver, const Network& network) {
-  const bool v6 = answer.source.v6;
   Packet packet = plain_packet({End::outside(answer.destination), End::outside(answer.source), {}}, false);
   set_addresses(packet, ".src", std::array{answer.source});
   set_addresses(packet, ".dst", std::array{answer.destination});
-  if (answer.kind == Frame::Kind::refusal) {
-    packet.values[v6 ? "icmp6.type" : "icmp4.type"] = {v6 ? 2U : 3U};
-    packet.values["icmp4.code"] = {4};
-  }
   for (const RouterLink& link : network.switches().at(receiver.on).routers)
     if (link.mac == answer.source_mac) packet.inport.hosts.push_back(&link.port);
   packet.inport.link = packet.inport.hosts.empty();
@@ -179,23 +174,20 @@ std::string reply_depends_on_chassis(const Probe& probe, const Frame& request, c
 
 std::string answer_depends_on_datapath(const Probe& probe, const Frame& answer, const Port* receiver,
                                        const Forwarding& forwarding) {
-  const bool is_echo = answer.kind == Frame::Kind::reply;
   const auto is_translated = [](const Course& course) {
     return course.sources.size() > 1 || course.destinations.size() > 1;
   };
-  if (is_echo && std::ranges::any_of(forwarding.follow(probe), is_translated))
+  if (std::ranges::any_of(forwarding.follow(probe), is_translated))
     return "the result depends on the datapath: the kernel may not reverse NAT for the echo reply of a "
-           "router; "
-           "ping a host instead";
+           "router; ping a host instead";
   if (receiver == nullptr) return "";
   const std::string drop = drop_without_state(packet_of_router(answer, *receiver, forwarding.network()),
                                               receiver->on, forwarding.rules());
   if (drop.empty()) return "";
   return fmt::format(
-      "the result depends on the datapath: in the kernel, the {} of a router has no connection state, so {} "
-      "may "
-      "drop it; allow ICMP from {} to {}",
-      is_echo ? "echo reply" : "ICMP error", drop, answer.source.text(), receiver->label);
+      "the result depends on the datapath: in the kernel, the echo reply of a router has no connection "
+      "state, so {} may drop it; allow ICMP from {} to {}",
+      drop, answer.source.text(), receiver->label);
 }
 
 }  // namespace kiln::checks

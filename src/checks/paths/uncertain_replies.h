@@ -24,8 +24,8 @@ std::string reply_depends_on_chassis(const Probe& probe, const Frame& request, c
                                      const Forwarding& forwarding);
 
 /// The kernel datapath loses the result of the first connection tracking after a router has written an ICMP
-/// packet (see network::kRouterReplies). `answer` is the echo reply, or the error about a large packet, as it
-/// has arrived at `receiver`, which is null for an outside host.
+/// packet (see network::kRouterReplies). `answer` is the echo reply as it has arrived at `receiver`, which is
+/// null for an outside host. The error about a large packet is not affected.
 std::string answer_depends_on_datapath(const Probe& probe, const Frame& answer, const Port* receiver,
                                        const Forwarding& forwarding);
 
