@@ -38,6 +38,7 @@ EOF
   run ! uplink_works 2
   run -1 kiln status "$file"
   shows "the VLAN link eth1.100 on n2"
+  sleep 13 # until then, the bridge's MAC table counts as evidence
   run -2 kiln doctor "$file"
   shows "answers, but Open vSwitch does not get the answers"
   on n2 ip link delete eth1.100
