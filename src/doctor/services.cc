@@ -24,6 +24,7 @@
 #include "network/filters.h"
 #include "network/model.h"
 #include "network/ports.h"
+#include "network/recipes/security_acls.h"
 #include "network/row.h"
 #include "network/rules.h"
 #include "network/translations.h"
@@ -71,9 +72,12 @@ void note_closed_ports(const resources::Context& context, Examination& found) {
     for (const network::Row& acl : model.children(group, catalog::acl())) {
       const std::string& match = acl.text("match");
       if (acl.text("direction") != "to-lport") continue;
-      // An address set stands for the members of a group, and OVN's own services have a source port.
+      // An address set stands for the members of a group. OVN's own services have a source port, or are
+      // routers.
       const bool admits = allows(acl);
-      if (admits && (match.contains('$') || match.contains("udp.src"))) continue;
+      if (admits &&
+          (match.contains('$') || match.contains("udp.src") || match.contains(network::kRouterReplies)))
+        continue;
       joins.insert(admits ? &open : &filtered);
     }
     for (std::set<const network::Row*>* ports : joins)
