@@ -142,6 +142,8 @@ Fact read_host(const std::string& output, int code) {
   for (LinkSeen& link : *links) {
     if (kinds.contains("/net/" + link.name + "/bridge ")) link.kind = LinkKind::bridge;
     if (kinds.contains("/net/" + link.name + "/bonding ")) link.kind = LinkKind::bond;
+    // Such a veth counts as unplugged, so that the next apply joins it again.
+    if ((pairs["partial"] + ' ').contains(' ' + link.name + ' ')) link.master.clear();
     if (const auto vlan = std::ranges::find(*vlans, link.name, &LinkSeen::name); vlan != vlans->end()) {
       link.kind = vlan->kind;
       link.vlan = vlan->vlan;

@@ -26,9 +26,9 @@ constexpr const char* kCreatePair =
   ip link add name {1} mtu $$mtu type veth peer name {2} mtu $$mtu address {3}'
 )";
 constexpr const char* kJoinPair =
-    R"(ExecStart=-/bin/sh -ec 'cd /sys/class/net/{0}; [ ! -e brif/{1} ] || exit 0; \
-  ip link set dev {1} master {0}; grep -qsx 1 bridge/vlan_filtering || exit 0; \
-  bridge vlan add dev {1} vid 1-4094; read -r own <bridge/default_pvid; \
+    R"(ExecStart=-/bin/sh -ec 'cd /sys/class/net/{0}; [ -e brif/{1} ] || ip link set dev {1} master {0}; \
+  grep -qsx 1 bridge/vlan_filtering || exit 0; read -r own <bridge/default_pvid; \
+  [ $$(bridge vlan show dev {1} | wc -l) -ge 4095 ] || bridge vlan add dev {1} vid 1-4094; \
   [ $$own = 0 ] || bridge vlan add dev {1} vid $$own pvid untagged'
 )";
 
