@@ -459,7 +459,9 @@ TEST(Bridge, an_adopted_one_with_the_ssh_address_keeps_its_settings_and_outlives
   bench.see("n1", FileLook{kSwitchMarkPath}, file(""));
   for (const char* unit : {"openvswitch-switch.service", "ovsdb-server.service"})
     bench.see("n1", UnitLook{unit}, running());
-  EXPECT_TRUE(bench.verdict({"openvswitch", "n1"}).ends_with("so Open vSwitch keeps running"));
+  const std::vector<Step> steps = bench.planned({"openvswitch", "n1"});
+  ASSERT_EQ(steps.size(), 1U);
+  EXPECT_EQ(steps[0].actions, (std::vector<Action>{RemoveFile{kSystemIdPath}, RemoveFile{kSwitchMarkPath}}));
 }
 
 /// The file has called br-phys br-old until now; the host has it still.

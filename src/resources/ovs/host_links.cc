@@ -69,6 +69,12 @@ HostLinks HostLinks::with(const BridgeSpec& bridge) const {
     return found != links.end() ? *found
                                 : links.emplace_back(LinkSeen{.name = name, .mac = "", .addresses = {}});
   };
+  std::vector<std::string> sized = nics;
+  sized.push_back(bridge.name);
+  // The links on top follow a lower MTU, but not a higher one.
+  for (const std::string& name : later.with_uppers(std::move(sized)))
+    if (bridge.mtu && later.find(name) != nullptr)
+      link_named(name).mtu = std::min(later.find(name)->mtu, *bridge.mtu);
   if (!bridge.address.empty()) link_named(bridge.name).addresses.push_back(bridge.address);
   if (joins(bridge)) {
     const JoinLinks pair(bridge.port);
@@ -170,6 +176,16 @@ std::vector<HeldAddress> HostLinks::cut_by(const HostLinks& later) const {
         cut.push_back({address, link.name});
   }
   return cut;
+}
+
+std::map<int, std::vector<std::string>> HostLinks::narrowed_by(const HostLinks& later) const {
+  std::map<int, std::vector<std::string>> narrowed;
+  for (const LinkSeen& link : host_.links)
+    if (const LinkSeen* next = later.find(link.name);
+        next != nullptr && next->mtu != 0 && next->mtu < link.mtu &&
+        (!link.addresses.empty() || !link.master.empty() || is_taken(link.name)))
+      narrowed[next->mtu].push_back(link.name);
+  return narrowed;
 }
 
 std::optional<HeldAddress> HostLinks::ssh_cut_by(const HostLinks& later) const {

@@ -66,6 +66,8 @@ class HostLinks {
   std::vector<HeldAddress> cut_by(const HostLinks& later) const;
   /// The one of them that is kiln's SSH address.
   std::optional<HeldAddress> ssh_cut_by(const HostLinks& later) const;
+  /// The links in use that have a lower MTU in `later`, by that MTU.
+  std::map<int, std::vector<std::string>> narrowed_by(const HostLinks& later) const;
   /// The VLAN links that keep their frames from the bridge, by VLAN id.
   std::map<int, std::string> diverted_vlans(const std::string& bridge) const;
   /// The names of these links and of all links on top of them, the lowest first.

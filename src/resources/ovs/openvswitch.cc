@@ -89,10 +89,12 @@ class UnwantedOpenVswitch : public Resource {
         cluster_(context.desired.cluster.name) {
     needs_.push_back({chassis_id(node.name), "ovn-controller is stopped before Open vSwitch"});
     needs_.push_back({chassis_options_id(node.name), "the options are removed before Open vSwitch stops"});
-    for (const auto& [bridge, row] : unwanted_bridges(context, node)) {
+    for (const auto& [bridge, row] : unwanted_bridges(context, node))
       needs_.push_back({bridge_id(node.name, bridge), "bridges are deleted before Open vSwitch stops"});
-      if (outlives_configuration(context, node, bridge)) staying_.insert(row);
-    }
+    if (const auto* bridges = context.facts.seen<RowsSeen>(node.name, bridges_look()))
+      is_needed_ = std::ranges::any_of(bridges->names(), [&](const auto& named) {
+        return is_adopted(context, node.name, named.first) && is_needed_by_host(context, node, named.first);
+      });
     for (ResourceId& id : unwanted_workloads(context, node.name))
       needs_.push_back({std::move(id), "workload ports are deleted before Open vSwitch stops"});
   }
@@ -102,9 +104,10 @@ class UnwantedOpenVswitch : public Resource {
   Observation observe(const Facts& facts) const override {
     if (auto why = why_unknown(facts, probes())) return Unknown{*why};
     if (facts.absent(host(), FileLook{kSwitchMarkPath})) return Absent{};
+    if (is_needed_) return State{{kSwitchMarkPath, std::string("current")}};
     if (const auto* bridges = facts.seen<RowsSeen>(host(), bridges_look()))
       for (const auto& [uuid, row] : bridges->rows())
-        if (!is_of(row, cluster_) || staying_.contains(uuid))
+        if (!is_of(row, cluster_))
           return Foreign{"bridge " + column(row, "name").as_string().value_or("") + " on " + host() +
                          " is not managed by kiln, so Open vSwitch keeps running"};
     State state;
@@ -116,6 +119,11 @@ class UnwantedOpenVswitch : public Resource {
   }
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
+    if (is_needed_) {
+      Step release = make_step(change, "release", "stop managing Open vSwitch, which the host needs");
+      release.actions = {RemoveFile{kSystemIdPath}, RemoveFile{kSwitchMarkPath}};
+      return only(std::move(release));
+    }
     std::vector<Step> steps;
     // Its row may be gone and the daemon not have removed the link yet, if kiln was killed in between.
     Step wait = make_step(change, "wait", "");
@@ -144,7 +152,7 @@ class UnwantedOpenVswitch : public Resource {
   }
 
   std::string cluster_;
-  std::set<Uuid> staying_;  ///< bridges that lose their mark in this plan
+  bool is_needed_ = false;  ///< the host has its own address on a bridge
 };
 
 }  // namespace

@@ -22,7 +22,8 @@ std::set<std::string> plugged_on(const Context& context, const HostName& host) {
 
 bool is_switch_stopped(const Context& context, const HostName& host) {
   const Facts& facts = context.facts;
-  if (!context.desired.cluster.adopt && facts.absent(host, FileLook{kMarkPath})) return false;
+  const bool adopts = context.desired.cluster.adopt && context.placement.has(host, "switch");
+  if (!adopts && facts.absent(host, FileLook{kMarkPath})) return false;
   const auto* server = facts.seen<UnitSeen>(host, UnitLook{std::string(server_unit(Database::open_vswitch))});
   return server && server->active_state != "active" &&
          facts.seen<DatabaseFileSeen>(host, DatabaseFileLook{Database::open_vswitch});

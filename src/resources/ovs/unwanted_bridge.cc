@@ -21,6 +21,13 @@
 namespace kiln::resources {
 namespace {
 
+bool is_of_ovn(const ovsdb::Row& port) {
+  return std::ranges::any_of(column(port, "external_ids").pairs(), [](const auto& pair) {
+    const auto* key = std::get_if<std::string>(&pair.first);
+    return key && key->starts_with("ovn-");
+  });
+}
+
 class UnwantedBridge : public Resource {
  public:
   UnwantedBridge(const Context& context, const NodeSpec& node, const std::string& name, Uuid row)
@@ -81,9 +88,12 @@ class UnwantedBridge : public Resource {
     if (name_ != kIntegrationBridge) step.actions.emplace_back(RemoveFile{bridge_rule_look(name_).path});
     if (stays_) {
       step.title = "stop managing bridge " + name_ + ", which the host needs";
-      step.actions.emplace_back(
-          Transact{Database::open_vswitch,
-                   {ovsdb::Mutate{"Bridge", ovsdb::by_uuid(row_), set_record(kOwnerKey, "")}}});
+      auto mutations = set_record(kOwnerKey, "");
+      // An ovn-controller that has stopped leaves its patch ports.
+      for (const auto& [name, port] : ports_where(facts, is_of_ovn))
+        mutations.push_back({"ports", "delete", ovsdb::Value(port)});
+      step.actions.emplace_back(Transact{
+          Database::open_vswitch, {ovsdb::Mutate{"Bridge", ovsdb::by_uuid(row_), std::move(mutations)}}});
       return only(std::move(step));
     }
     append(step.actions, pairs_);
@@ -105,13 +115,21 @@ class UnwantedBridge : public Resource {
   }
 
  private:
-  std::vector<std::string> own_ports(const Facts& facts) const {
-    std::vector<std::string> names;
+  std::map<std::string, Uuid> ports_where(const Facts& facts, const auto& holds) const {
+    std::map<std::string, Uuid> found;
     if (const ovsdb::Row* bridge = find_row(facts.seen<RowsSeen>(host(), bridges_look()), row_))
       for (const Uuid& uuid : column(*bridge, "ports").as_uuids())
         if (const ovsdb::Row* port = find_row(facts.seen<RowsSeen>(host(), ports_look()), uuid);
-            port && is_of(*port, cluster_) && text_in(*port, "name") != name_)
-          names.push_back(text_in(*port, "name"));
+            port && holds(*port))
+          found.emplace(text_in(*port, "name"), uuid);
+    return found;
+  }
+
+  std::vector<std::string> own_ports(const Facts& facts) const {
+    std::vector<std::string> names;
+    for (const auto& [name, uuid] :
+         ports_where(facts, [&](const ovsdb::Row& port) { return is_of(port, cluster_); }))
+      if (name != name_) names.push_back(name);
     return names;
   }
 
@@ -133,13 +151,8 @@ std::vector<std::string> foreign_ports(const RowsSeen& ports, const ovsdb::Row& 
     const auto port = ports.rows().find(uuid);
     if (port == ports.rows().end()) continue;
     const std::string name = column(port->second, "name").as_string().value_or("");
-    const ovsdb::Value& external_ids = column(port->second, "external_ids");
-    const bool ours = is_of(port->second, cluster);
-    const bool of_ovn = std::ranges::any_of(external_ids.pairs(), [](const auto& pair) {
-      const auto* key = std::get_if<std::string>(&pair.first);
-      return key && key->starts_with("ovn-");
-    });
-    if (!ours && !of_ovn && name != bridge_name) names.push_back(name);
+    if (!is_of(port->second, cluster) && !is_of_ovn(port->second) && name != bridge_name)
+      names.push_back(name);
   }
   return names;
 }
@@ -207,9 +220,12 @@ std::vector<Look> unread_units(const Facts& facts, const HostName& host, const s
 }
 
 bool outlives_configuration(const Context& context, const NodeSpec& node, const std::string& bridge) {
-  if (!is_adopted(context, node.name, bridge) ||
-      context.facts.unknown(node.name, FileLook{unit_path(bridge_unit(bridge))}))
-    return false;
+  return is_adopted(context, node.name, bridge) &&
+         !context.facts.unknown(node.name, FileLook{unit_path(bridge_unit(bridge))}) &&
+         is_needed_by_host(context, node, bridge);
+}
+
+bool is_needed_by_host(const Context& context, const NodeSpec& node, const std::string& bridge) {
   const HostLinks links(context.facts, node.name);
   return std::ranges::any_of(links.cut_by(links.without(bridge)), [&](const HeldAddress& one) {
     return (one.ip() == links.ssh_address() || one.ip() == node.address) &&

@@ -35,6 +35,8 @@ bool is_adopted(const Context& context, const HostName& host, const std::string&
 std::vector<Look> unread_units(const Facts& facts, const HostName& host, const std::string& cluster);
 /// True for an adopted bridge through which the node is reached. It stays when it leaves the configuration.
 bool outlives_configuration(const Context& context, const NodeSpec& node, const std::string& bridge);
+/// True if the SSH address or the node's `address` depends on the bridge, and is not one that kiln has set.
+bool is_needed_by_host(const Context& context, const NodeSpec& node, const std::string& bridge);
 
 /// The node's links once its bridges are as configured. Bridges for which `changes` is false stay as they
 /// are.
