@@ -47,12 +47,21 @@ class PortCheck {
     if (link == nullptr && bridge.has_bond() && place_in_switch(port).bridge != nullptr) return;
     if (link == nullptr) {
       diags_.error("missing-interface", place, node_.name + " has no interface `" + port + '`').help =
-          unused();
+          (port.contains('.') ? "the host's network setup must create a VLAN link; " : "") + unused();
       return;
     }
     const std::vector<HeldAddress> cut = cut_by_adding(bridge, port);
     if (refuses_needed_address(bridge, *link, cut)) return;
     const std::string start = '`' + port + "` on " + node_.name;
+    // A VLAN link is limited by the link below it, and kiln does not change a Linux bridge that it joins.
+    const LinkSeen* limit = links_.joins(bridge)           ? link
+                            : link->kind == LinkKind::vlan ? host_.find_link(link->lower)
+                                                           : nullptr;
+    if (bridge.mtu && limit != nullptr && limit->mtu < *bridge.mtu)
+      diags_
+          .warning("mtu-above-host-link", bridge.places.at("mtu"),
+                   fmt::format("{} carries only {} bytes, not {}", start, limit->mtu, *bridge.mtu))
+          .help = "raise the MTU of " + limit->name + " in the host's network setup, or lower `mtu`";
     if (const std::string use = bridge.of_bgp ? resources::use_of_link(context_.facts, node_, *link) : "";
         !use.empty()) {
       diags_
@@ -75,13 +84,24 @@ class PortCheck {
     }
   }
 
-  void warn_of_boot(const BridgeSpec& bridge) {
+  void warn_of_host_setup(const BridgeSpec& bridge) {
     const std::vector<std::string> wanted = links_.plugged(bridge).interfaces();
     const std::set<std::string> now = links_.nics_of(bridge.name);
     const bool adds_port =
         std::ranges::any_of(wanted, [&](const std::string& one) { return !now.contains(one); });
     const bool sets_mtu =
         bridge.mtu && bridge.mtu != resources::managed_mtu(context_.facts, node_.name, bridge.name);
+    const std::set<std::string> later = links_.with(bridge).nics_of(bridge.name);
+    for (const std::string& nic : later)
+      if (adds_port && std::ranges::count(wanted, nic) == 0) {
+        diags_
+            .warning("bridge-of-host-setup", bridge.places.at(bridge.interfaces_key()),
+                     fmt::format("`{}` on {} keeps its unmanaged port `{}`, so a second port joins two "
+                                 "networks or makes a loop",
+                                 bridge.name, node_.name, nic))
+            .help = "if `" + nic + "` is a NIC, make it the `port`, or remove it from the bridge";
+        return;
+      }
     if ((!adds_port && !sets_mtu) || !resources::outlives_configuration(context_, node_, bridge.name)) return;
     diags_
         .warning("bridge-of-host-setup", bridge.places.at(adds_port ? bridge.interfaces_key() : "mtu"),
@@ -145,10 +165,15 @@ class PortCheck {
     if (host_.find_link(link)->kind == LinkKind::bridge)
       return "to share the Linux bridge, set port = \"" + link +
              "\", without the host's address as `address`";
+    if (resources::row_named(context_.facts, node_.name, resources::bridges_look(), link) != nullptr)
+      return fmt::format(
+          "to share the Open vSwitch bridge, name this table [nodes.{}.bridges.{}], and set `adopt = true` "
+          "in [cluster]",
+          node_.name, link);
     return fmt::format(
         "to share the link, first change the host's network setup: add a VLAN link such as {0}.100 and use "
-        "it "
-        "as `port`, or move the address to a Linux bridge on {0} and use that bridge as `port`; see \"Host "
+        "it as `port` with no `vlan` on the uplink, or move the address to a Linux bridge on {0} and use "
+        "that bridge as `port`; see \"Host "
         "layouts\" in docs/guides/hosts.md",
         link);
   }
@@ -210,7 +235,7 @@ void check_bridge_ports(const Context& context, const NodeSpec& node, Diags& dia
   PortCheck ports(context, node, *host, diags);
   for (const auto& [name, bridge] : node.bridges) {
     for (const std::string& port : bridge.interfaces()) ports.check(bridge, port);
-    ports.warn_of_boot(bridge);
+    ports.warn_of_host_setup(bridge);
   }
 }
 

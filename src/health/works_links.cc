@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "health/works.h"
 #include "health/works_parts.h"
+#include "resources/ovs/host_links.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
 #include "resources/ovs/unwanted_chassis.h"
@@ -26,7 +27,10 @@ class LinkJudge {
     if (context_.placement.has(node_.name, "switch") && is_active(context_.facts, node_.name, kSwitchUnit))
       for (const auto& [name, bridge] : node_.bridges) {
         if (!is_made(name)) continue;
-        for (const std::string& port : bridge.interfaces()) judge_link(bridge_id(node_.name, name), port);
+        // A new port comes up when it is added.
+        for (const std::string& port : bridge.interfaces())
+          if (is_of_open_vswitch(port) || is_of_open_vswitch(JoinLinks(port).port))
+            judge_link(bridge_id(node_.name, name), port);
         if (!bridge.address.empty()) judge_link(bridge_id(node_.name, name), name);
       }
     if (!context_.placement.has(node_.name, "chassis") || !has_peers(context_) ||

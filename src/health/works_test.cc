@@ -490,7 +490,8 @@ Bench with_links() {
     bench.see(name, HostLook{}, host);
   }
   add_workload(bench, "vm1", "n1");
-  bench.see_rows("n1", Database::open_vswitch, "Interface", {{row(5), {{"name", "br-phys"}}}});
+  bench.see_rows("n1", Database::open_vswitch, "Interface",
+                 {{row(5), {{"name", "br-phys"}}}, {row(6), {{"name", "eth1"}}}});
   bench.see_rows("n1", Database::open_vswitch, "Bridge", {{row(3), {{"name", "br-phys"}}}});
   return bench;
 }
@@ -516,6 +517,9 @@ TEST(Works, links_that_carry_packets_are_up) {
   Bench bench = with_links();
   edit_link(bench, "w-vm1", [](LinkSeen& link) { link.up = false; });
   EXPECT_EQ(seen_in(bench), "") << "that is a change of workload/vm1";
+  bench.see_rows("n1", Database::open_vswitch, "Interface", {{row(5), {{"name", "br-phys"}}}});
+  edit_link(bench, "eth1", [](LinkSeen& link) { link.up = false; });
+  EXPECT_EQ(seen_in(bench), "") << "apply adds the port and brings it up";
 }
 
 TEST(Works, links_of_what_is_yet_to_be_made_are_left_to_its_change) {

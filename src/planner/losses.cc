@@ -214,7 +214,7 @@ void add_separated_chassis(const Plan& plan, const resources::Context& context, 
   }
 }
 
-/// The addresses of hosts that the changes of bridges take away. Those that follow a bridge are not lost.
+/// What the changes of bridges take away from hosts. An address that follows a bridge is not lost.
 void add_host_addresses(const Plan& plan, const resources::Context& context, std::vector<Loss>& losses) {
   std::set<HostName> hosts;
   for (const Change& change : plan.changes)
@@ -225,7 +225,12 @@ void add_host_addresses(const Plan& plan, const resources::Context& context, std
         resources::planned_links(context, node, [&](const std::string& bridge) {
           return change_made_to(plan, resources::bridge_id(host, bridge)) != nullptr;
         });
-    for (const resources::HeldAddress& cut : resources::HostLinks(context.facts, host).cut_by(later))
+    const resources::HostLinks now(context.facts, host);
+    for (const auto& [mtu, links] : now.narrowed_by(later))
+      losses.push_back(
+          {"node/" + host, "the packets above " + std::to_string(mtu) + " bytes on " + join(links, ", "),
+           "`mtu` of a bridge lowers their MTU, and kiln does not raise that of a VLAN link again"});
+    for (const resources::HeldAddress& cut : now.cut_by(later))
       if (!later.carries(cut.ip()) && !resources::unwanted_bridges(context, node).contains(cut.link))
         losses.push_back(
             {"node/" + host,

@@ -137,6 +137,30 @@ TEST_F(LossesTest, an_address_on_a_new_port_is_a_loss_unless_the_bridge_takes_it
   EXPECT_EQ(text_of(judge().losses), "");
 }
 
+TEST_F(LossesTest, a_lower_mtu_of_a_trunk_is_a_loss_for_the_vlan_links_in_use) {
+  HostSeen host;
+  host.links = {{.name = "eth1", .mac = "", .up = true, .mtu = 1500, .addresses = {}}};
+  for (const char* name : {"eth1.200", "eth1.300"})
+    host.links.push_back({.name = name,
+                          .mac = "",
+                          .up = true,
+                          .mtu = 1500,
+                          .addresses = {},
+                          .lower = "eth1",
+                          .kind = LinkKind::vlan});
+  host.links.back().addresses = {"198.51.100.2/24"};
+  overrides.set({"n2", HostLook{}}, host);
+  BridgeSpec& bridge = desired.nodes.at("n2").bridges["br-ex"];
+  bridge.name = "br-ex";
+  bridge.port = "eth1";
+  bridge.mtu = 1400;
+  change({kBridgeKind, "n2/br-ex"}, Verb::create).host = "n2";
+  EXPECT_TRUE(
+      text_of(judge().losses).starts_with("node/n2 loses the packets above 1400 bytes on eth1.300: "));
+  bridge.mtu = 9000;
+  EXPECT_EQ(text_of(judge().losses), "");
+}
+
 TEST_F(LossesTest, a_drain_breaks_no_check_and_a_removal_does) {
   manage(catalog::logical_switch_port(), "a/here", {}, {});
   add_gateway({"n2"});

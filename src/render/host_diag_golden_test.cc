@@ -85,7 +85,8 @@ const std::map<std::string, std::function<void(Hosts&)>> kCases = {
      }},
     {"bridge-of-host-setup",
      [](Hosts& hosts) {
-       hosts.file += "\n[nodes.n1.bridges.br0]\nport = \"eth0\"\nmtu = 9000\n";
+       hosts.file += "\n[nodes.n1.bridges.br0]\nport = \"eth3\"\n";
+       hosts.n1.links.push_back({"eth3", "", true, 1500, {}});
        hosts.n1.links.push_back(hosts.n1.links[0]);
        hosts.n1.links.back().name = "br0";
        hosts.n1.links[0].addresses = {};
@@ -161,6 +162,17 @@ const std::map<std::string, std::function<void(Hosts&)>> kCases = {
            {"external_ids", ovsdb::Value::string_map({{"kiln-owner", "edge:logical-switch/ls1"}})}};
        hosts.facts.set({kCluster, resources::switches_look()}, RowsSeen(std::move(rows)));
        hosts.facts.set({kCluster, resources::switch_ports_look()}, RowsSeen(ovsdb::Table{}));
+     }},
+    {"mtu-above-host-link",
+     [](Hosts& hosts) {
+       hosts.file += "\n[nodes.n1.bridges.br-ex]\nport = \"eth0.100\"\nmtu = 9000\n";
+       hosts.n1.links.push_back({.name = "eth0.100",
+                                 .mac = "",
+                                 .mtu = 1500,
+                                 .addresses = {},
+                                 .lower = "eth0",
+                                 .kind = LinkKind::vlan,
+                                 .vlan = 100});
      }},
     {"no-kernel-datapath", [](Hosts& hosts) { hosts.n1.kernel_datapath = "missing"; }},
     {"not-dead", [](Hosts& hosts) { hosts.facts.set({"n3", HostLook{}}, HostSeen{}); }},

@@ -111,7 +111,7 @@ class Lifetime(unittest.TestCase):
 
     def test_a_killed_run_leaves_no_process(self):
         def running():
-            return {status.parent.name for status in Path("/proc").glob("[0-9]*/status") if "\nState:\tZ" not in read(status)}
+            return {process.name for process in Path("/proc").iterdir() if process.name.isdigit() and "\nState:\tZ" not in read(process / "status")}
 
         def read(status):
             try:

@@ -103,6 +103,7 @@ reload='systemctl daemon-reload'
   changed n3 openvswitch/n3 /etc/kiln/openvswitch "$(touched /etc/kiln/openvswitch)"
   unit_edit n1 workload/vm1 kiln-workload-vm1.service
   unit_edit n3 bridge/n3/br-phys kiln-bridge-br-phys.service
+  changed n3 bridge/n3/br-phys /etc/udev/rules.d/99-kiln-bridge-br-phys.rules 'rm /etc/udev/rules.d/99-kiln-bridge-br-phys.rules'
   changed n2 mark/n2 deployment 'rm /etc/kiln/deployment'
   mend
 }

@@ -69,6 +69,54 @@ is_up() { on n2 ip link show dev "$1" up | grep .; }
   remove_layout
 }
 
+@test "a Linux bridge with VLAN filtering carries the uplink after each boot, and apply restores its VLANs" {
+  manage_with ifupdown <<EOF
+--- site
+auto vmbr0
+iface vmbr0 inet static
+    address $ssh_address/25
+    gateway $router
+    bridge-ports eth0
+    bridge-stp off
+    bridge-fd 0
+    post-up ip link set vmbr0 type bridge vlan_filtering 1
+    post-up bridge vlan add dev eth0 vid 2-4094
+EOF
+  boot_with 'n2 eth0 mgmt 100:eth2'
+  network 2 br-ex 'port = "vmbr0"' 'vlan = 100'
+  assert_layout_works
+  for vlan in 100 1; do
+    on n2 bridge vlan delete dev vethk-vmbr0 vid "$vlan"
+    run -2 nothing_to_do
+    apply
+    eventually 60 uplink_works 2
+    assert_converged
+  done
+  remove_layout
+}
+
+mtus() { on n2 sh -c 'cd /sys/class/net; grep . eth*/mtu'; }
+
+@test "the plan names each link whose MTU it lowers, and warns of an MTU that the port cannot have" {
+  plain_host
+  boot_with 'n2 eth1 100:eth2'
+  on n2 sh -ec 'ip link set eth1 up; ip link add eth1.7 link eth1 up type vlan id 7; ip address add 192.0.2.7/24 dev eth1.7'
+  network 2 br-ex 'port = "eth1"' 'vlan = 100'
+  apply
+  before=$(mtus)
+  sed -i '/^port = "eth1"/a mtu = 1450' "$file"
+  run -0 apply --allow-loss '*'
+  lowered=$(grep -vxFf <(echo "$before") <(mtus) | cut -d/ -f1 | sort | paste -sd ' ')
+  [ "$lowered" = 'eth1 eth1.7' ]
+  shows "node/n2 loses the packets above 1450 bytes on eth1, *eth1.7"
+
+  on n2 ip link add eth0.100 link eth0 type vlan id 100
+  network 4 br-vlan 'port = "eth0.100", mtu = 9000'
+  run -0 kiln plan "$file"
+  shows "eth0.100? on n2 carries only 1500 bytes, not 9000"
+  remove_layout
+}
+
 @test "another datapath for the bridge with the SSH address is a loss, and is rolled back with its routes" {
   manage_with ifupdown <<EOF
 --- site
@@ -102,5 +150,10 @@ EOF
   cp working.toml "$file"
   eventually 120 uplink_works 2
   eventually 60 assert_converged
-  remove_layout
+
+  # This test is the last one, because it ends the deployment.
+  run -0 kiln destroy "$file" --name layouts
+  [ "$(on n2 ovs-vsctl list-ports br0)" = eth0 ]
+  on n2 test ! -e /etc/kiln
+  lab ssh n2 true
 }

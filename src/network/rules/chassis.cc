@@ -116,8 +116,8 @@ void check_vlan_links(Report& report, const Row& port, const std::set<std::strin
     const std::string link = chassis->second.diverting_link(port);
     if (link.empty()) continue;
     const std::string fix = fmt::format(
-        "delete {0} from the network setup of {1}, use another VLAN, or make {0} the `port` of a bridge and "
-        "omit `vlan`",
+        "use another VLAN; or, if {1} does not need {0} itself, delete that link or make it the `port` of a "
+        "bridge and omit `vlan`",
         link, name);
     report
         .problem("vlan-taken-by-host", port, "tag",

@@ -49,9 +49,6 @@ obstacles_of_link() {
     *xdp*) echo "$1 has an XDP program" ;;
     *NOARP*) echo "$1 has ARP turned off" ;;
   esac
-  for upper in "/sys/class/net/$1"/upper_*; do
-    [ ! -e "/proc/net/vlan/${upper##*/upper_}" ] || echo "$1 has the VLAN link ${upper##*/upper_}"
-  done
   nft list chains netdev | awk -v link="$1" '
     $1 == "table" { table = $3 }
     / hook / { gsub(/[",]/, ""); if (index($0, " " link " ")) print "the nftables table `netdev " table "` filters " link }'
