@@ -490,8 +490,7 @@ Bench with_links() {
     bench.see(name, HostLook{}, host);
   }
   add_workload(bench, "vm1", "n1");
-  bench.see_rows("n1", Database::open_vswitch, "Interface",
-                 {{row(5), {{"name", "br-phys"}}}, {row(6), {{"name", "eth1"}}}});
+  bench.see_rows("n1", Database::open_vswitch, "Interface", {{row(5), {{"name", "br-phys"}}}});
   bench.see_rows("n1", Database::open_vswitch, "Bridge", {{row(3), {{"name", "br-phys"}}}});
   return bench;
 }
@@ -506,6 +505,8 @@ TEST(Works, links_that_carry_packets_are_up) {
   EXPECT_EQ(seen_in(with_links()), "");
   for (const char* name : {"br-phys", "eth1"}) {
     Bench bench = with_links();
+    bench.see_rows("n1", Database::open_vswitch, "Interface",
+                   {{row(5), {{"name", "br-phys"}}}, {row(6), {{"name", "eth1"}}}});
     edit_link(bench, name, [](LinkSeen& link) { link.up = false; });
     EXPECT_EQ(seen_in(bench), "bridge/n1/br-phys on n1: link " + std::string(name) + " is down\n");
     edit_link(bench, name, [](LinkSeen& link) { link.up = true, link.carrier = false; });
@@ -517,7 +518,6 @@ TEST(Works, links_that_carry_packets_are_up) {
   Bench bench = with_links();
   edit_link(bench, "w-vm1", [](LinkSeen& link) { link.up = false; });
   EXPECT_EQ(seen_in(bench), "") << "that is a change of workload/vm1";
-  bench.see_rows("n1", Database::open_vswitch, "Interface", {{row(5), {{"name", "br-phys"}}}});
   edit_link(bench, "eth1", [](LinkSeen& link) { link.up = false; });
   EXPECT_EQ(seen_in(bench), "") << "apply adds the port and brings it up";
 }

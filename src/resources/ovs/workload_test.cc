@@ -338,6 +338,10 @@ TEST(Workload, is_not_made_while_a_host_that_the_plan_starts_may_hold_it) {
   bench.see("n2", UnitLook{"ovsdb-server.service"}, server);
   bench.lack("n2", FileLook{kMarkPath});
   EXPECT_EQ(bench.verdict(kId), "absent") << "n2 is of no deployment, as after `kiln destroy`";
+  bench.desired.cluster.adopt = true;
+  EXPECT_TRUE(bench.verdict(kId).starts_with("unknown: ")) << "the plan adopts its Open vSwitch";
+  bench.placement.services["n2"] = {"central"};
+  EXPECT_EQ(bench.verdict(kId), "absent");
   bench.see("n2", FileLook{kMarkPath}, FileSeen{});
   EXPECT_TRUE(bench.verdict(kId).starts_with("unknown: ls1-vm1 may be up, and n2 did not report"))
       << bench.verdict(kId);
