@@ -104,7 +104,7 @@ mtus() { on n2 sh -c 'cd /sys/class/net; grep . eth*/mtu'; }
   network 2 br-ex 'port = "eth1"' 'vlan = 100'
   apply
   before=$(mtus)
-  sed -i '/^port = "eth1"/a mtu = 1450' "$file"
+  sed -i '/^\[nodes.n2.bridges.br-ex\]/a mtu = 1450' "$file"
   run -0 apply --allow-loss '*'
   lowered=$(grep -vxFf <(echo "$before") <(mtus) | cut -d/ -f1 | sort | paste -sd ' ')
   [ "$lowered" = 'eth1 eth1.7' ]
