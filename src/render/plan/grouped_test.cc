@@ -188,6 +188,14 @@ TEST(PlanRisks, include_restarts_and_the_steps_of_later_rounds) {
                                      "    a  configure ovn-northd (restarts ovn-northd.service)\n\n"));
 }
 
+TEST(PlanRisks, do_not_say_that_a_kept_resource_is_deleted) {
+  Plan plan;
+  add(plan, "n2", {"bridge", "n2/br0"}, Verb::remove, "stop managing bridge br0", {});
+  EXPECT_THAT(shown(plan), HasSubstr("Deletes:"));
+  plan.steps[0].id = "bridge/n2/br0:keep";
+  EXPECT_THAT(shown(plan), Not(HasSubstr("Deletes:")));
+}
+
 TEST(PlanRisks, and_health_problems_and_deferred_changes_come_before_the_changes) {
   Plan plan = samples::drift();
   plan.troubles = {{{"northd", "n1"}, "n1", "ovn-northd is paused", "resume it"}};

@@ -1,6 +1,7 @@
 #include "render/plan/risks.h"
 
 #include <map>
+#include <set>
 #include <utility>
 
 #include "base/text.h"
@@ -34,7 +35,11 @@ std::string risk_heading(const Step& step) {
 void add_lost_resources(const Plan& plan, Verb verb, const char* heading, std::size_t most_names,
                         std::vector<RiskGroup>& groups) {
   ChangeList changes = undescribed_changes(plan);
-  std::erase_if(changes, [&](const Change* change) { return change->verb != verb; });
+  std::set<ResourceId> kept;  // they stay on the host, unmanaged
+  for (const Step& step : plan.steps)
+    if (step.id.ends_with(":keep")) kept.insert(step.resources.begin(), step.resources.end());
+  std::erase_if(changes,
+                [&](const Change* change) { return change->verb != verb || kept.contains(change->id); });
   if (!changes.empty()) groups.push_back({heading, resource_rows(changes, most_names)});
 }
 

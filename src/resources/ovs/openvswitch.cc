@@ -120,7 +120,7 @@ class UnwantedOpenVswitch : public Resource {
 
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (is_needed_) {
-      Step release = make_step(change, "release", "stop managing Open vSwitch, which the host needs");
+      Step release = make_step(change, "keep", "stop managing Open vSwitch, which the host needs");
       release.actions = {RemoveFile{kSystemIdPath}, RemoveFile{kSwitchMarkPath}};
       return only(std::move(release));
     }

@@ -77,7 +77,7 @@ class UnwantedBridge : public Resource {
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     if (const auto cut = links_.ssh_cut_by(links_.without(name_)); cut && !stays_)
       return fail(ErrorCode::precondition, why_way_in_stays(*cut, host()));
-    Step step = make_step(change, "remove", "delete bridge " + name_);
+    Step step = make_step(change, stays_ ? "keep" : "remove", "delete bridge " + name_);
     const std::string unit = bridge_unit(name_);
     // A daemon that is down would leave the bridge in the kernel.
     const bool runs = is_active(facts, host(), kSwitchUnit);
