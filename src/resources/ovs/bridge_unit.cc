@@ -28,8 +28,8 @@ constexpr const char* kCreatePair =
 constexpr const char* kJoinPair =
     R"(ExecStart=-/bin/sh -ec 'cd /sys/class/net/{0}; [ -e brif/{1} ] || ip link set dev {1} master {0}; \
   grep -qsx 1 bridge/vlan_filtering || exit 0; read -r own <bridge/default_pvid; \
-  [ $$(bridge vlan show dev {1} | wc -l) -ge 4095 ] || bridge vlan add dev {1} vid 1-4094; \
-  [ $$own = 0 ] || bridge vlan add dev {1} vid $$own pvid untagged'
+  [ $$own = 0 ] || bridge vlan add dev {1} vid $$own pvid untagged; \
+  seq 4094 | grep -vx $$own | sed "s/^/vlan add dev {1} vid /" | bridge -batch -'
 )";
 
 std::string link_up_line(const std::string& link, bool may_fail) {

@@ -38,12 +38,13 @@ look_at_host() {
   printf 'links=%s\n' "$(ip -j addr)"
   # `ip -d` would tell the kinds too, but some releases print invalid JSON for tunnels.
   echo kinds= /sys/class/net/*/bridge /sys/class/net/*/bonding
-  # The veths that join a Linux bridge with VLAN filtering, and lack a VLAN or the untagged frames.
+  # The veths that join a Linux bridge with VLAN filtering, and lack a VLAN or have another one untagged.
   printf partial=
   for one in /sys/class/net/vethk-*; do
     grep -qsx 1 "$one/master/bridge/vlan_filtering" || continue
     bridge vlan show dev "${one##*/}" | awk -v own="$(cat "$one/master/bridge/default_pvid")" -v link="${one##*/}" '
-      / PVID/ { own = 0 } END { if (NR < 4095 || own) printf " %s", link }'
+      / (PVID|Untagged)/ { plain++; right = ($0 ~ " " own " PVID Egress Untagged") }
+      END { if (NR < 4095 || plain != (own > 0) || plain != right) printf " %s", link }'
   done
   echo
   [ ! -d /proc/net/vlan ] || printf 'vlans=%s\n' "$(ip -j -d link show type vlan)"
