@@ -53,15 +53,7 @@ class PortCheck {
     const std::vector<HeldAddress> cut = cut_by_adding(bridge, port);
     if (refuses_needed_address(bridge, *link, cut)) return;
     const std::string start = '`' + port + "` on " + node_.name;
-    // A VLAN link is limited by the link below it, and kiln does not change a Linux bridge that it joins.
-    const LinkSeen* limit = links_.joins(bridge)           ? link
-                            : link->kind == LinkKind::vlan ? host_.find_link(link->lower)
-                                                           : nullptr;
-    if (bridge.mtu && limit != nullptr && limit->mtu < *bridge.mtu)
-      diags_
-          .warning("mtu-above-host-link", bridge.places.at("mtu"),
-                   fmt::format("{} carries only {} bytes, not {}", start, limit->mtu, *bridge.mtu))
-          .help = "raise the MTU of " + limit->name + " in the host's network setup, or lower `mtu`";
+    warn_of_mtu(bridge, *link);
     if (const std::string use = bridge.of_bgp ? resources::use_of_link(context_.facts, node_, *link) : "";
         !use.empty()) {
       diags_
@@ -113,6 +105,22 @@ class PortCheck {
  private:
   std::string table_of(const BridgeSpec& bridge) const {
     return bridge.of_bgp ? "a BGP bridge" : "[nodes." + node_.name + ".bridges." + bridge.name + "]";
+  }
+
+  /// A VLAN link is limited by the link below it, and kiln does not change a Linux bridge that it joins. The
+  /// limit of a NIC shows only once Open vSwitch has asked for more.
+  void warn_of_mtu(const BridgeSpec& bridge, const LinkSeen& port) {
+    if (!bridge.mtu) return;
+    const LinkSeen* limit = port.kind == LinkKind::vlan ? host_.find_link(port.lower) : nullptr;
+    if (links_.joins(bridge) ||
+        (limit == nullptr && resources::managed_mtu(context_.facts, node_.name, port.name) == bridge.mtu))
+      limit = &port;
+    if (limit == nullptr || limit->mtu >= *bridge.mtu) return;
+    diags_
+        .warning("mtu-above-host-link", bridge.places.at("mtu"),
+                 fmt::format("`{}` on {} carries only {} bytes, not {}", port.name, node_.name, limit->mtu,
+                             *bridge.mtu))
+        .help = "raise the MTU of " + limit->name + " in the host's network setup, or lower `mtu`";
   }
 
   /// What this interface takes away, apart from the other changes to its bridge.

@@ -227,9 +227,10 @@ void add_host_addresses(const Plan& plan, const resources::Context& context, std
         });
     const resources::HostLinks now(context.facts, host);
     for (const auto& [mtu, links] : now.narrowed_by(later))
-      losses.push_back(
-          {"node/" + host, "the packets above " + std::to_string(mtu) + " bytes on " + join(links, ", "),
-           "`mtu` of a bridge lowers their MTU, and kiln does not raise that of a VLAN link again"});
+      losses.push_back({"node/" + host,
+                        "the packets above " + std::to_string(mtu) + " bytes on " + join(links, ", "),
+                        "the plan lowers the MTU of " + count_of(links.size(), "link", "links") +
+                            " to the `mtu` of a bridge"});
     for (const resources::HeldAddress& cut : now.cut_by(later))
       if (!later.carries(cut.ip()) && !resources::unwanted_bridges(context, node).contains(cut.link))
         losses.push_back(

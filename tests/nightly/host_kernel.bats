@@ -85,8 +85,8 @@ EOF
   boot_with 'n2 eth0 mgmt 100:eth2'
   network 2 br-ex 'port = "vmbr0"' 'vlan = 100'
   assert_layout_works
-  for vlan in 100 1; do
-    on n2 bridge vlan delete dev vethk-vmbr0 vid "$vlan"
+  for edit in 'delete vid 100' 'delete vid 1' 'add vid 100 pvid untagged' 'add vid 100 untagged'; do
+    on n2 sh -c "bridge vlan $edit dev vethk-vmbr0"
     run -2 nothing_to_do
     apply
     eventually 60 uplink_works 2
@@ -114,6 +114,13 @@ mtus() { on n2 sh -c 'cd /sys/class/net; grep . eth*/mtu'; }
   network 4 br-vlan 'port = "eth0.100", mtu = 9000'
   run -0 kiln plan "$file"
   shows "eth0.100? on n2 carries only 1500 bytes, not 9000"
+  # The NICs of User-Mode Linux have a hardware limit of 1500 bytes.
+  if [ "$KILN_LAYOUT_KERNEL" = built ]; then
+    sed -i 's/^mtu = 1450/mtu = 9000/' "$file"
+    apply
+    run -0 kiln plan "$file"
+    shows "eth1? on n2 carries only 1450 bytes, not 9000"
+  fi
   remove_layout
 }
 
@@ -153,6 +160,7 @@ EOF
 
   # This test is the last one, because it ends the deployment.
   run -0 kiln destroy "$file" --name layouts
+  shows "stop managing bridge br0"
   [ "$(on n2 ovs-vsctl list-ports br0)" = eth0 ]
   on n2 test ! -e /etc/kiln
   lab ssh n2 true
