@@ -62,11 +62,12 @@ TOML
   key n2 'podman.networks = ["web", "back"]'
 }
 
-# A container's root holds the host's /usr, so that no image is needed. Lab hosts delegate no cgroups.
+# A container's root holds the host's /usr, so that no image is needed. Lab hosts delegate no cgroups, and their
+# services may not create kernel keyrings.
 install_podman() {
   on "$1" apt-get -qq install --no-install-recommends podman
   on "$1" sh -ec 'printf "[storage]\ndriver = \"vfs\"\nrunroot = \"/run/containers/storage\"\ngraphroot = \"/var/lib/containers/storage\"\n" > /etc/containers/storage.conf
-    printf "[containers]\ncgroups = \"disabled\"\nvolumes = [\"/usr:/usr:ro\"]\n" > /etc/containers/containers.conf
+    printf "[containers]\ncgroups = \"disabled\"\nkeyring = false\nvolumes = [\"/usr:/usr:ro\"]\n" > /etc/containers/containers.conf
     mkdir -p /srv/root/usr /srv/root/etc
     for name in bin sbin lib lib64; do ln -s "usr/$name" "/srv/root/$name"; done
     echo "hosts: dns" > /srv/root/etc/nsswitch.conf'
