@@ -9,5 +9,6 @@ remove_file() {
       [ "$d" != /var/cache/kiln/packages ] || rmdir -- /var/cache/kiln 2>/dev/null || true
       [ "$d" != /etc/kiln/pki ] || rmdir -- /etc/kiln 2>/dev/null || true
       ;;
+    /etc/udev/rules.d) command -v udevadm >/dev/null || rmdir -- "$d" /etc/udev 2>/dev/null || true ;;
   esac
 }
