@@ -50,8 +50,11 @@ class Bridge : public Resource {
     unit_.isolates = isolates(context.facts);
     const FileSeen* file = unit_file(context.facts);
     const bool is_earlier_plan = context.desired.defaults_version < kTolerantUnits;
-    restores_mark_ = !unit_.adopted_with.empty() &&
-                     ((adopts_ && !is_earlier_plan) || (file != nullptr && file->content == unit_.text()));
+    // A network setup that creates a bridge at each boot also gives it a NIC or an address.
+    const LinkSeen* link = link_seen(context.facts);
+    const bool is_set_up = !links_.nics_of(spec_.name).empty() || (link && !link->addresses.empty());
+    restores_mark_ = !unit_.adopted_with.empty() && ((adopts_ && is_set_up && !is_earlier_plan) ||
+                                                     (file != nullptr && file->content == unit_.text()));
     const ovsdb::Row* own = row_named(context.facts, host(), bridges_look(), spec_.name);
     // Earlier releases wrote no unit that only restores the mark.
     has_earlier_unit_ = file != nullptr

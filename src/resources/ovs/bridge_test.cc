@@ -537,6 +537,8 @@ TEST(Bridge, an_adopted_one_gets_a_unit_that_restores_its_mark_at_boot) {
   bench.desired.cluster.adopt = true;
   bench.see_rows("n1", Database::open_vswitch, "Bridge", {{row(1), br_phys()}});
   bench.see_rows("n1", Database::open_vswitch, "Port", {});
+  EXPECT_EQ(bench.verdict(kId), "as wanted");  // it has neither a NIC nor an address
+  bench.see("n1", HostLook{}, host_with({"192.0.2.11/24"}));
   EXPECT_EQ(bench.planned(kId).at(0).risk, Risk::none);
   const std::string text = bench.written(kId, kUnitFile.path);
   EXPECT_TRUE(text.contains("br-set-external-id br-phys kiln-owner " + kMark));
@@ -554,6 +556,7 @@ TEST(Bridge, an_earlier_saved_plan_adopts_one_without_a_unit) {
   unmarked.erase("external_ids");
   bench.see_rows("n1", Database::open_vswitch, "Bridge", {{row(1), unmarked}});
   bench.see_rows("n1", Database::open_vswitch, "Port", {});
+  bench.see("n1", HostLook{}, host_with({"192.0.2.11/24"}));
   EXPECT_EQ(bench.planned(kId).size(), 2U);
   bench.desired.defaults_version = 2;
   EXPECT_EQ(bench.planned(kId).size(), 1U);
