@@ -8,7 +8,15 @@
 #     default LINK        that a default route of the host's leaves by
 #     route …             ip-route(8), of this table
 look_at_vrf() {
-  [ -d /sys/module/vrf ] || modprobe -n -q vrf 2>/dev/null || { echo kernel lacks vrf && return; }
+  if [ -d /sys/module/vrf ] || modprobe -n -q vrf 2>/dev/null; then
+    list_routing "$1"
+  else
+    echo kernel lacks vrf
+    list_routing "$1" || true # such a kernel may lack routing rules too, and BGP is refused either way
+  fi
+}
+
+list_routing() {
   listed=$(ip -o -d link show type vrf) || return
   printf '%s\n' "$listed" | sed -En 's/^[0-9]+: ([^:]+):.* vrf table ([0-9]+).*/vrf \1 \2/p'
   for family in 4 6; do
