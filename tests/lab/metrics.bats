@@ -23,6 +23,7 @@ vips."172.16.255.100:80" = "172.16.255.11:80"
 
 [switches.ls1]
 load-balancers = ["web"]
+ports.vip.addresses = ["02:ac:10:ff:01:00 172.16.255.100"]
 TOML
   deployed
   lab up --nodes 4
