@@ -251,7 +251,8 @@ class Evaluation {
     KILN_TRY_ASSIGN(const std::vector<Outcome> then, earlier.decide(echoes.before));
     KILN_TRY_ASSIGN(const std::vector<Outcome> now, later.decide(echoes.after));
     for (std::size_t at = 0; at < now.size(); ++at)
-      if (then[at].verdict != now[at].verdict) uncompared.add_changed_echo(echoes.after[at].from);
+      if (then[at].verdict != now[at].verdict || now[at].verdict == Verdict::unknown)
+        uncompared.add_changed_echo(echoes.after[at].from);
     return {};
   }
 
