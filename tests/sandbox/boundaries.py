@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """boundaries.py DATABASE: checks the northbound after each transaction in its file, and prints how many changed ports.
 
-Each port of a host must be in a port group that has an ingress drop and exactly one ingress rule.
+Each port of a host must be in a port group that has an ingress drop, the ACL for the replies of routers, and exactly one
+ingress rule.
 """
 import json
 import pathlib
@@ -12,7 +13,7 @@ import tempfile
 QUERY = ["OVN_Northbound",
          {"op": "select", "table": "Logical_Switch_Port", "where": [["type", "==", ""]], "columns": ["_uuid", "name"]},
          {"op": "select", "table": "Port_Group", "where": [], "columns": ["ports", "acls"]},
-         {"op": "select", "table": "ACL", "where": [["direction", "==", "to-lport"]], "columns": ["_uuid", "action"]}]
+         {"op": "select", "table": "ACL", "where": [["direction", "==", "to-lport"]], "columns": ["_uuid", "action", "match"]}]
 
 
 def uuids(value):
@@ -25,10 +26,10 @@ def port_count(lines):
         prefix.flush()
         answer = subprocess.run(["ovsdb-tool", "query", prefix.name, json.dumps(QUERY)], capture_output=True, check=True)
     ports, groups, acls = (result["rows"] for result in json.loads(answer.stdout))
-    actions = {acl["_uuid"][1]: acl["action"] for acl in acls}
+    actions = {acl["_uuid"][1]: "replies" if "icmp4.type == {0, 3, 11}" in acl["match"] else acl["action"] for acl in acls}
     protected = set()
     for group in groups:
-        if sorted(actions[acl] for acl in uuids(group["acls"]) if acl in actions) == ["allow-related", "drop"]:
+        if sorted(actions[acl] for acl in uuids(group["acls"]) if acl in actions) == ["allow-related", "drop", "replies"]:
             protected |= uuids(group["ports"])
     unprotected = [port["name"] for port in ports if port["_uuid"][1] not in protected]
     if unprotected:
