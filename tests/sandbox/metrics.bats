@@ -102,7 +102,7 @@ for check in json.load(open("doctor.json"))["checks"]: print(check["check"], che
   measure 0
   [ "$(value gateways 'state="active"')" = 1 ]
   sed -i 's/^options.chassis = .*/options.chassis = "gone"/' "$file"
-  run apply
+  run apply --allow-loss router/r
   eventually 60 ovn-sbctl --timeout=5 wait-until Port_Binding r-s 'chassis=[]'
   measure 2
   [ "$(value gateways 'state="unbound"')" = 1 ]
