@@ -70,9 +70,9 @@ setup() { the_file; }
   rm -r pki
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30 -subj "/CN=evil" -keyout evil.key -out evil.pem 2> /dev/null
   { echo '!'; cat evil.pem; } | on n3 sh -c 'cat > /etc/kiln/pki/ca.pem'
-  "$KILN" apply "$file" --auto-approve --new-authority > killed.log 2>&1 &
+  "$KILN" apply "$file" --auto-approve --new-authority > between.log 2>&1 &
   kiln=$!
-  eventually 120 logged "more changes are possible now" killed.log
+  eventually 120 logged "more changes are possible now" between.log
   kill -KILL "$kiln"
   wait "$kiln" || true
   for node in n1 n2; do run ! on "$node" sh -c 'openssl crl2pkcs7 -nocrl -certfile /etc/kiln/pki/ca.pem | openssl pkcs7 -print_certs -noout | grep evil'; done
@@ -142,9 +142,9 @@ fingerprints() { for node in n1 n2 n3; do on "$node" sh -c 'sha256sum $(find /et
   [ "$was" = "$(openssl x509 -in pki/ca.pem -noout -fingerprint -sha256)" ]
   lab heal n3
   eventually 120 kiln plan "$file"
-  "$KILN" ca rotate "$file" --auto-approve > killed.log 2>&1 &
+  "$KILN" ca rotate "$file" --auto-approve > rotate.log 2>&1 &
   kiln=$!
-  eventually 120 logged "did write the CA certificate" killed.log
+  eventually 120 logged "did write the CA certificate" rotate.log
   kill -KILL "$kiln"
   wait "$kiln" || true
   now=$(openssl x509 -in pki/ca.pem -noout -fingerprint -sha256)
