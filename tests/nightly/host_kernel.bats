@@ -23,6 +23,8 @@ iface eth0 inet static
 EOF
 }
 
+doctor_finds_diversion() { [[ $(kiln doctor "$file" 2>&1) == *"Open vSwitch does not get the answers"* ]]; }
+
 @test "a VLAN link that takes the uplink's frames is named by plan, status and doctor" {
   plain_host
   boot_with 'n2 eth1 100:eth2'
@@ -38,7 +40,8 @@ EOF
   run ! uplink_works 2
   run -1 kiln status "$file"
   shows "the VLAN link eth1.100 on n2"
-  sleep 13 # until then, the bridge's MAC table counts as evidence
+  # For 12 s, the bridge's MAC table still counts as evidence that answers arrive.
+  eventually 30 doctor_finds_diversion
   run -2 kiln doctor "$file"
   shows "answers, but Open vSwitch does not get the answers"
   on n2 ip link delete eth1.100
@@ -70,18 +73,7 @@ is_up() { on n2 ip link show dev "$1" up | grep .; }
 }
 
 @test "a Linux bridge with VLAN filtering carries the uplink after each boot, and apply restores its VLANs" {
-  manage_with ifupdown <<EOF
---- site
-auto vmbr0
-iface vmbr0 inet static
-    address $ssh_address/25
-    gateway $router
-    bridge-ports eth0
-    bridge-stp off
-    bridge-fd 0
-    post-up ip link set vmbr0 type bridge vlan_filtering 1
-    post-up bridge vlan add dev eth0 vid 2-4094
-EOF
+  linux_bridge_host 'post-up ip link set vmbr0 type bridge vlan_filtering 1' 'post-up bridge vlan add dev eth0 vid 2-4094'
   boot_with 'n2 eth0 mgmt 100:eth2'
   network 2 br-ex 'port = "vmbr0"' 'vlan = 100'
   assert_layout_works

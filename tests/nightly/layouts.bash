@@ -122,6 +122,21 @@ boot_with() {
   files_before=$(manager_files)
 }
 
+# linux_bridge_host [OPTION...]: ifupdown puts the SSH address on the Linux bridge vmbr0.
+linux_bridge_host() {
+  manage_with ifupdown <<EOF
+--- site
+auto vmbr0
+iface vmbr0 inet static
+    address $ssh_address/25
+    gateway $router
+    bridge-ports eth0
+    bridge-stp off
+    bridge-fd 0
+$(printf '    %s\n' "$@")
+EOF
+}
+
 manager_files() { on n2 sh -c 'find /etc/network /etc/systemd/network /etc/NetworkManager -type f -exec sha256sum {} + | sort'; }
 
 # network K BRIDGE SETTINGS [UPLINK-SETTING]: the bridge of n2 leads to network K, which has an uplink.

@@ -139,16 +139,7 @@ EOF
 }
 
 @test "ifupdown: a Linux bridge with the SSH address" {
-  manage_with ifupdown <<EOF
---- site
-auto vmbr0
-iface vmbr0 inet static
-    address $ssh_address/25
-    gateway $router
-    bridge-ports eth0
-    bridge-stp off
-    bridge-fd 0
-EOF
+  linux_bridge_host
   boot_with 'n3 eth2 mgmt'
   network 2 br-ex 'port = "vmbr0"'
   assert_layout_works
