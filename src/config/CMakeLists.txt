@@ -19,7 +19,7 @@ kiln_layer(config RANK 5
     sugar/audit_mode.cc sugar/dns_names.cc sugar/expand.cc sugar/expand_bgp.cc sugar/expand_uplink.cc
     sugar/floating_ips.cc sugar/forwards.cc sugar/kept_addresses.cc sugar/load_balancers.cc sugar/peers.cc
     sugar/physnet_uplinks.cc sugar/port_addresses.cc sugar/range.cc sugar/rate_limits.cc
-    sugar/router_defaults.cc sugar/security_exceptions.cc sugar/security_groups.cc sugar/security_warnings.cc
+    sugar/router_defaults.cc sugar/security_exceptions.cc sugar/security_groups.cc sugar/dns_bypass.cc sugar/security_warnings.cc
     sugar/shared_addresses.cc sugar/shorthands.cc sugar/subnet_warnings.cc sugar/subnets.cc sugar/wiring.cc
     sugar/workload_defaults.cc
     syntax/chunks.cc syntax/invisible.cc syntax/layout.cc syntax/meant.cc syntax/quotes.cc syntax/read.cc

@@ -17,6 +17,7 @@
 #include "catalog/catalog.h"
 #include "config/sugar/wiring.h"
 #include "network/model.h"
+#include "network/recipes/security_acls.h"
 #include "network/translations.h"
 
 namespace kiln::drops {
@@ -147,7 +148,8 @@ void add_totals(Summary& summary) {
 
 /// Generated ACLs that enforce no policy, and that no key lets log.
 bool is_housekeeping(const std::string& label) {
-  return label.ends_with("/arp.others") || label.contains("/no-resolver.");
+  return label.ends_with("/arp.others") || label.contains("/no-resolver.") ||
+         network::is_against_dns_bypass(label);
 }
 
 void add_logging_state(const RuleFinder& finder, const Selection& selection, Summary& summary) {

@@ -25,11 +25,12 @@ std::string own_name_in(const RowKind& kind, const std::string& key) {
 }
 
 /// The port group of a security group has `_` for each `-` of its name, but the keys of its rules do not.
+/// Likewise, the address set of a switch has `_` where the switch has `-`.
 std::vector<std::string> spellings_of(const RowKind& kind, const std::string& name) {
-  if (&kind != &catalog::port_group()) return {name};
-  std::string hyphenated = name;
-  std::ranges::replace(hyphenated, '_', '-');
-  return {name, hyphenated};
+  std::string other = name;
+  if (&kind == &catalog::port_group()) std::ranges::replace(other, '_', '-');
+  if (&kind == &catalog::logical_switch()) std::ranges::replace(other, '-', '_');
+  return other == name ? std::vector{name} : std::vector{name, other};
 }
 
 bool is_name_at(const std::string& key, std::size_t start, std::size_t end) {

@@ -131,6 +131,7 @@ void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags
   expand_security_rules(to, shared);
   if (!diags.has_errors()) check_security_groups(to);
   if (!diags.has_errors()) fit_audit_mode(to);
+  if (!diags.has_errors()) close_dns_bypass(to);
   warn_about_unused_keys(to);
   if (const std::string& release = desired.packages.ovn; !release.empty() && !has_dns_options(release))
     warn_about_old_dns(desired, release, diags);

@@ -76,6 +76,8 @@ void expand_forwards(Expansion& to);
 void expand_load_balancers(Expansion& to, const MonitorAddresses& monitors);
 void expand_security_rules(Expansion& to, const std::vector<SharedAddress>& shared);
 void check_security_groups(Expansion& to);
+/// Applies the ingress rules of the groups to the datagrams that OVN takes for its own DNS answers.
+void close_dns_bypass(Expansion& to);
 void fit_audit_mode(Expansion& to);
 void expand_physnet_uplinks(Expansion& to);
 

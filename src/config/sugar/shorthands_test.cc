@@ -101,7 +101,8 @@ TEST(Shorthands, each_default_can_be_overridden) {
 
 TEST(Shorthands, slaac_addresses_follow_from_the_mac) {
   const Desired desired = expanded(
-      "[switches.s]\nsubnet = 'fd00:1::/64'\ndns = false\nipv6-mode = 'slaac'\nports.a.mac = "
+      "[routers.r]\n[switches.s]\nrouter = 'r'\nsubnet = 'fd00:1::/64'\ndns = false\nipv6-mode = "
+      "'slaac'\nports.a.mac = "
       "'02:ac:10:ff:00:11'\n");
   EXPECT_THAT(row_in(desired, catalog::logical_switch_port(), "s/a").texts("addresses"),
               ElementsAre("02:ac:10:ff:00:11 fd00:1::ac:10ff:feff:11"));

@@ -43,6 +43,29 @@ void warn_without_resolver(Expansion& to, const RowSpec& on) {
                           has_gateway ? "dns-servers" : "router");
 }
 
+/// A guest asks for DHCPv6, or forms an address, only after a router advertisement.
+void warn_without_advertisements(Expansion& to, const RowSpec& on) {
+  const auto subnet =
+      std::ranges::find_if(on.texts("subnet"), [](const std::string& text) { return text.contains(':'); });
+  const auto is_configured_by_kiln = [&](const RowSpec* port) {
+    return port->generated || std::ranges::any_of(to.desired().workloads, [&](const auto& named) {
+             return named.second.port == port->key() && named.second.has_namespace() && !named.second.dhcp;
+           });
+  };
+  if (subnet == on.texts("subnet").end() || !on.text("physnet").empty() || on.places.has("gateway") ||
+      !to.model().links_of(to.model().at(on)).empty() ||
+      std::ranges::all_of(to.desired().rows_in(on, catalog::logical_switch_port()), is_configured_by_kiln))
+    return;
+  to.diags()
+      .warning(
+          "no-advertisements", on.places.at("subnet"),
+          fmt::format(
+              "switch `{}` has no router that advertises {}, so its guests do not get their IPv6 addresses",
+              on.name, *subnet))
+      .help =
+      "set `router` on the switch, or configure the addresses in the guests: `kiln ports` prints them";
+}
+
 }  // namespace
 
 bool has_dns_options(const std::string& release) {
@@ -92,6 +115,7 @@ void warn_about_unused_keys(Expansion& to) {
             .help = "remove it; DHCPv6 is link-local, and needs no entry";
     const bool has_dhcp = on.flag("dhcp");
     if (has_dhcp && on.flag("dns")) warn_without_resolver(to, on);
+    if (has_dhcp) warn_without_advertisements(to, on);
     for (const auto& [key, is_used, cause] :
          {std::tuple("dhcp-options", has_dhcp, "dhcp = false"),
           std::tuple("dhcpv6-options", has_dhcp, "dhcp = false"),

@@ -41,6 +41,12 @@ inline constexpr std::string_view kRouterReplies =
     "(icmp4.type == {0, 3, 11} || icmp6.type == {1, 2, 3, 129})";
 /// The name of a security group's ACL with that match, after "ingress.".
 inline constexpr const char* kRouterRepliesRole = "router-replies";
+/// What the keys have in common of the rows that apply the groups to UDP from port 53 to port 53: the ACLs of
+/// a switch, and the set with the MAC addresses of its ports.
+inline constexpr std::string_view kDnsBypassAcl = "/dns-bypass.", kDnsBypassSet = "dns_bypass.";
+inline bool is_against_dns_bypass(std::string_view key) {
+  return key.contains(kDnsBypassAcl) || key.starts_with(kDnsBypassSet);
+}
 /// Joins terms with `||`, and adds the parentheses that OVN needs wherever && and || meet.
 std::string any_of_terms(const std::vector<std::string>& terms);
 

@@ -22,6 +22,7 @@
 #include "model/state.h"
 #include "network/model.h"
 #include "network/ports.h"
+#include "network/recipes/security_acls.h"
 #include "network/row.h"
 #include "network/translations.h"
 #include "planner/access/address_owners.h"
@@ -138,7 +139,8 @@ class RowReview {
 
   void add_change(const RowKind& kind, const Change& change) {
     const bool is_filter = &kind == &catalog::switch_acl() || &kind == &catalog::router_policy();
-    if (change.verb == Verb::defer) return;
+    // Those rows only repeat the rules of the security groups.
+    if (change.verb == Verb::defer || network::is_against_dns_bypass(change.id.name)) return;
     if (const auto summary = summaries_.find(change.span);
         change.verb == Verb::create && summary != summaries_.end()) {
       if (is_filter) review_.found[summary->second].resources.push_back(change.id);
