@@ -55,6 +55,8 @@ struct Chassis {
   bool is_registered = false;                          ///< the southbound database is known to have it
   bool is_excused = false;  ///< a node that is in maintenance, leaving, paused or unreachable
   bool exists = true;       ///< false for a node that runs no chassis
+  bool has_only_vxlan = false;
+  bool is_userspace = false;  ///< it is known to have that datapath
   /// By physnet and VLAN id: the host's VLAN link that receives those frames instead of Open vSwitch.
   std::map<std::pair<std::string, int>, std::string> diverted = {};
 

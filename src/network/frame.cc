@@ -72,7 +72,10 @@ std::string tcp_header(const Frame& frame) {
                          : frame.kind == Frame::Kind::acknowledgement ? 0
                                                                       : kTcpPush;
   return to_bytes(start + (opens ? 0 : 1), 4) +
-         to_bytes(frame.kind == Frame::Kind::request ? 0 : start + 1, 4) +
+         to_bytes(frame.foreign_sequence               ? *frame.foreign_sequence + 1U
+                  : frame.kind == Frame::Kind::request ? 0
+                                                       : start + 1,
+                  4) +
          two_bytes(0x5000 | flags | (frame.kind == Frame::Kind::request ? 0 : kAck)) + two_bytes(kWindow) +
          to_bytes(0, 4);
 }
@@ -147,8 +150,10 @@ bool read_tcp(FieldReader& in, Frame& frame) {
     frame.kind = in.take(kAsking.size()) == kAsking ? Frame::Kind::data : Frame::Kind::data_reply;
   else
     frame.kind = Frame::Kind::acknowledgement;
+  if (is_reset || (offset <= 1 && window == kWindow)) return true;
   // The health checks of OVN send segments too.
-  return is_reset || (offset <= 1 && window == kWindow);
+  frame.foreign_sequence = std::uint32_t{std::exchange(frame.id, 0)} << 16U | offset;
+  return frame.kind == Frame::Kind::request;
 }
 
 bool read_udp(FieldReader& in, Frame& frame) {

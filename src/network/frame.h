@@ -62,6 +62,8 @@ struct Frame {
   int mtu = 0;                  ///< in an ICMP error for a packet that is too large
   Ip refused_destination = {};  ///< in an ICMP error: that of the packet it is about
   std::string bytes = {};       ///< of a frame that was received
+  /// The sequence number of a SYN that no simulated host has sent. A segment with it acknowledges that SYN.
+  std::optional<std::uint32_t> foreign_sequence = {};
 
   /// True for the packets that the end which started the conversation sends.
   bool is_from_client() const {

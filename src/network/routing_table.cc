@@ -25,6 +25,22 @@ RoutingTable::RoutingTable(const Model& model, const Row& router) {
   for (const Row& port : model.children(router, catalog::logical_router_port()))
     if (router.option("dynamic-routing") == "true" && !port.option("routing-protocol-redirect").empty())
       for (const bool v6 : {false, true}) entries_.push_back({{{v6, 0}, 0}, &port, Ip::parse("fe80::1")});
+  for (std::size_t at = 0; at < entries_.size(); ++at)
+    if (const Prefix& prefix = entries_[at].prefix; entries_[at].is_by_source)
+      by_source_.push_back(at);
+    else
+      by_length_[prefix.length].emplace(prefix.network().address, at);
+}
+
+std::vector<const RoutingTable::Entry*> RoutingTable::containing(const Ip& destination) const {
+  std::vector<const Entry*> found;
+  for (const auto& [length, networks] : by_length_) {
+    if (length > destination.width()) break;
+    for (auto [at, end] = networks.equal_range(Prefix{destination, length}.network().address); at != end;
+         ++at)
+      found.push_back(&entries_[at->second]);
+  }
+  return found;
 }
 
 std::set<Ip> RoutingTable::next_hops_of(const Row& port) const {
@@ -43,12 +59,10 @@ const Row* RoutingTable::port_for(const Ip& neighbour) const {
 std::vector<const RoutingTable::Entry*> RoutingTable::longest_matches(const Ip& destination,
                                                                       const std::string& table) const {
   std::vector<const Entry*> best;
-  for (const Entry& entry : entries_) {
-    if (entry.is_by_source || !entry.prefix.contains(destination) ||
-        (entry.row != nullptr && entry.table != table))
-      continue;
-    if (!best.empty() && entry.prefix.length > best.front()->prefix.length) best.clear();
-    if (best.empty() || entry.prefix.length == best.front()->prefix.length) best.push_back(&entry);
+  for (const Entry* entry : containing(destination)) {
+    if (entry->row != nullptr && entry->table != table) continue;
+    if (!best.empty() && entry->prefix.length > best.front()->prefix.length) best.clear();
+    best.push_back(entry);
   }
   return best;
 }
@@ -60,8 +74,8 @@ std::vector<std::vector<const RoutingTable::Entry*>> RoutingTable::lookup(const 
   std::vector<std::vector<const Entry*>> groups{longest_matches(destination, "")};
   if (!table.empty()) groups.push_back(longest_matches(destination, table));
   std::map<Prefix, std::vector<const Entry*>> by_source;
-  for (const Entry& entry : entries_)
-    if (entry.is_by_source &&
+  for (const std::size_t at : by_source_)
+    if (const Entry& entry = entries_[at];
         std::ranges::any_of(sources, [&](const Ip& ip) { return entry.prefix.contains(ip); }))
       by_source[entry.prefix].push_back(&entry);
   for (const auto& [prefix, group] : by_source) groups.push_back(group);

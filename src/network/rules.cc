@@ -32,6 +32,7 @@ void check_connections(Report& report) {
                           check_tunnel_keys,
                           check_orphaned_ports,
                           check_acl_order,
+                          check_placement,
                           check_unmanaged_acls})
     rule(report);
 }

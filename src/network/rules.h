@@ -37,6 +37,7 @@ void check_orphaned_ports(Report& report);
 void check_switch_port_names(Report& report);
 void check_port_names(Report& report);
 void check_chassis_names(Report& report);
+void check_placement(Report& report);
 void check_physnets(Report& report);
 void check_dhcp(Report& report);
 void check_dns(Report& report);
