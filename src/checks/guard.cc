@@ -162,7 +162,8 @@ class CheckGuard {
     Distinctions distinctions({networks().before, networks().after});
     match_ends(distinctions);
     Analysis analysis(*networks().before);
-    Examiner examiner(*testbeds_.before, analysis, distinctions.source_ports());
+    const Distinctions on_live({networks().before, networks().after});
+    Examiner examiner(*testbeds_.before, analysis, on_live);
     KILN_TRY_ASSIGN(std::unique_ptr<CheckPlan> plan,
                     CheckPlan::make(checks, *testbeds_.after, std::move(distinctions)));
     KILN_TRY_ASSIGN(const std::vector<CheckResult> results,

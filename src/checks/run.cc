@@ -27,13 +27,6 @@ namespace {
 constexpr const char* kUntranslated =
     "the request left OVN with a private source address, so a reply needs SNAT or a route outside of OVN";
 
-/// For a check that expects `allow`, the simulated outside host must not stand in for missing SNAT.
-void judge_untranslated(const TrafficSpec& traffic, Outcome& outcome) {
-  if (!outcome.untranslated || outcome.verdict != Verdict::allow) return;
-  outcome.reason = kUntranslated;
-  if (traffic.expects_allow()) outcome.verdict = Verdict::unknown;
-}
-
 void note_one_way_traffic(CheckResult& check) {
   const auto is_one_way = [](const ProbeResult& result) {
     return result.outcome.verdict == Verdict::deny && result.outcome.reached >= Reached::target;
@@ -81,13 +74,31 @@ void note_path_mtu(CheckResult& check) {
                            outcome.mtu));
 }
 
-void note_dns_exemption(const Testbed& testbed, CheckResult& check) {
-  if (check.traffic.expects_allow()) return;
-  const bool covers_dns_port = std::ranges::any_of(check.traffic.udp, [](const PortRange& range) {
-    return range.first <= kDnsPort && kDnsPort <= range.last;
-  });
-  for (const ProbeResult& result : check.probes)
-    add_once(check.notes, dns_exemption(result.probe, covers_dns_port, testbed.version(), testbed.network()));
+void explain_dns_exemption(const Testbed& testbed, const Forwarding& forwarding, CheckResult& check) {
+  for (auto& [probe, outcome] : check.probes) {
+    if (!may_pass_as_dns_answer(probe) || outcome.verdict == Verdict::deny ||
+        outcome.verdict == Verdict::unknown)
+      continue;
+    Probe ordinary = probe;
+    ordinary.header.source_port = kEphemeralPorts.first;
+    if (std::ranges::all_of(forwarding.follow(ordinary), &Course::is_closed))
+      outcome.reason += (outcome.reason.empty() ? "" : "; ") + dns_exemption(testbed.version());
+  }
+}
+
+/// Without router advertisements, a guest does not ask for its IPv6 address.
+void note_static_addresses(const Network& network, CheckResult& check) {
+  for (const auto& [probe, outcome] : check.probes)
+    for (const End* const end : {&probe.from, &probe.to}) {
+      if (!end->ip.v6 || end->port.empty() || !check.traffic.expects_allow() ||
+          outcome.verdict != Verdict::allow)
+        continue;
+      const Port& port = network.ports().at(end->port);
+      const Switch& on = network.switches().at(port.on);
+      if (on.routers.empty() && on.localnets.empty() && port.workload.empty())
+        add_once(check.notes, "it assumes static IPv6 addresses on switch " + on.label +
+                                  ", where no router advertises any");
+    }
 }
 
 /// The variants of a probe count if the probe itself went as expected.
@@ -100,15 +111,24 @@ void add_results(std::span<Examination> results, const Forwarding& forwarding, C
     add_once(check.problems, std::move(results[at].problem));
     std::ranges::move(results[at].variants, std::back_inserter(check.probes));
   }
-  for (const auto& [probe, outcome] : check.probes)
+  for (const auto& [probe, outcome] : check.probes) {
     for (const Sent& sent : outcome.attempts) check.ports.insert(sent.receiver);
+    for (const std::string& text : outcome.assumptions) add_once(check.notes, text);
+  }
   note_one_way_traffic(check);
   note_outside_answers(check);
   note_assumed_routes(forwarding.network(), check);
+  note_static_addresses(forwarding.network(), check);
   note_path_mtu(check);
 }
 
 }  // namespace
+
+void judge_untranslated(const TrafficSpec& traffic, Outcome& outcome) {
+  if (!outcome.untranslated || outcome.verdict != Verdict::allow) return;
+  outcome.reason = kUntranslated;
+  if (traffic.expects_allow()) outcome.verdict = Verdict::unknown;
+}
 
 std::size_t CheckResult::failures() const {
   return static_cast<std::size_t>(
@@ -125,8 +145,12 @@ namespace {
 
 Result<std::vector<CheckResult>> run_plan(const std::vector<CheckSpec>& checks, CheckPlan& plan,
                                           Testbed& testbed, Explain explain) {
-  Examiner examiner(testbed, plan.analysis(), plan.source_ports());
+  Examiner examiner(testbed, plan.analysis(), plan.distinctions());
   KILN_TRY_ASSIGN(auto examined, plan.run(examiner));
+  if (!plan.is_confirmed()) {
+    KILN_TRY_ASSIGN(const std::unique_ptr<CheckPlan> whole, plan.with_every_pair(checks, testbed));
+    return run_plan(checks, *whole, testbed, explain);
+  }
   // The daemons complain about rows only once a port needs them.
   KILN_TRY(testbed.plug({}));
   const std::string unknown_gateway = unknown_gateway_chassis(testbed.network().model(), testbed.chassis());
@@ -146,7 +170,7 @@ Result<std::vector<CheckResult>> run_plan(const std::vector<CheckSpec>& checks, 
       check.problems.push_back("the gateway chassis `" + unknown_gateway +
                                "` is not a node, so kiln cannot know what it forwards");
     add_results(examined[at], plan.analysis().forwarding, check);
-    note_dns_exemption(testbed, check);
+    explain_dns_exemption(testbed, plan.analysis().forwarding, check);
     total += check.probes.size();
   }
   const bool explains_all =
@@ -159,6 +183,8 @@ Result<std::vector<CheckResult>> run_plan(const std::vector<CheckSpec>& checks, 
           (explains_all || (!check.is_expected(result) && ++failures <= kExplainedFailures)))
         traced.push_back(&result);
   }
+  // The ports then move once for each seating.
+  std::ranges::stable_sort(traced, {}, [](const ProbeResult* result) { return result->outcome.seats; });
   for (std::size_t at = 0; at < traced.size(); ++at) {
     testbed.progress()({fmt::format("tracing probe {} of {}", at + 1, traced.size()), at, traced.size()});
     KILN_TRY(examiner.explain(traced[at]->probe, traced[at]->outcome));
@@ -200,18 +226,6 @@ Result<std::vector<std::string>> changed_results(const std::vector<CheckSpec>& c
   return lines;
 }
 
-Result<ProbeResult> trace(const std::string& from, const std::string& to, const Service& service,
-                          Testbed& testbed) {
-  Analysis analysis(testbed.network());
-  Examiner examiner(testbed, analysis, Distinctions({&testbed.network()}).source_ports());
-  KILN_TRY_ASSIGN(const Probe probe, single_probe(from, to, service, analysis.forwarding));
-  KILN_TRY_ASSIGN(std::vector<Outcome> outcomes, examiner.decide({probe}));
-  Outcome& outcome = outcomes.front();
-  judge_untranslated({}, outcome);
-  KILN_TRY(examiner.explain(probe, outcome));
-  return ProbeResult{probe, std::move(outcome)};
-}
-
 std::string short_cause_text(const Outcome& outcome) {
   if (!outcome.path || !outcome.path->decided_by) return "";
   const Hop& hop = *outcome.path->decided_by;
@@ -235,7 +249,10 @@ std::string verdict_text(const Outcome& outcome) {
                            : outcome.verdict == Verdict::deny    ? "denied"
                            : outcome.verdict == Verdict::partial ? "partly allowed"
                                                                  : "undecided";
-  return word + (outcome.reason.empty() ? "" : ": " + outcome.reason);
+  const bool is_fixed = outcome.placements.size() == 1 && !outcome.placements.front().text.empty();
+  return word +
+         (is_fixed && outcome.verdict != Verdict::allow ? " with " + outcome.placements.front().text : "") +
+         (outcome.reason.empty() ? "" : ": " + outcome.reason);
 }
 
 std::string result_line(const ProbeResult& result) {

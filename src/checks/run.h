@@ -61,9 +61,8 @@ Result<std::vector<std::string>> changed_results(const std::vector<CheckSpec>& c
                                                  std::vector<CheckResult> earlier,
                                                  const std::vector<CheckResult>& results);
 
-/// Sends one probe and finds its path. The error is `not_found` if an endpoint is not usable.
-Result<ProbeResult> trace(const std::string& from, const std::string& to, const Service& service,
-                          Testbed& testbed);
+/// For a check that expects `allow`, the simulated outside host must not stand in for missing SNAT.
+void judge_untranslated(const TrafficSpec& traffic, Outcome& outcome);
 
 /// "dropped by ACL db/deny-all (kiln.toml:31): drop, to-lport, priority 1000: …", or "" without a path.
 std::string cause_text(const Outcome& outcome);

@@ -112,6 +112,8 @@ struct Arguments {
   std::vector<std::string> operands;  ///< one for each word of CommandSpec::operands
   std::vector<std::string> down;      ///< test, trace: nodes whose chassis is stopped
   std::vector<std::string> checks;    ///< test: patterns for the names of the checks to run
+  bool ipv4 = false;                  ///< trace
+  bool ipv6 = false;                  ///< trace
   bool exhaustive = false;            ///< test: no probe stands for others that end at the same place
   std::string junit;                  ///< test: where the JUnit report goes, or ""
   bool live = false;                  ///< trace: use the live northbound

@@ -7,10 +7,12 @@
 
 #include "base/error.h"
 #include "base/text.h"
+#include "base/version.h"
 #include "checks/testbed/adapt.h"
 #include "checks/testbed/deployment.h"
 #include "checks/testbed/load_rows.h"
 #include "render/line.h"
+#include "resources/host/host_releases.h"
 #include "sandbox/installation.h"
 
 namespace kiln::cli {
@@ -51,6 +53,9 @@ Result<sandbox::Installation> choose_installation(const std::string& release, co
 Result<checks::TestbedOptions> testbed_options(const std::string& release, const Arguments& arguments,
                                                const World& world, Screen& screen) {
   KILN_TRY_ASSIGN(const sandbox::Installation ovn, choose_installation(release, arguments, world, screen));
+  if (release_of(ovn.version) > release_of(resources::kNewestTestedOvn))
+    screen.talk("warning: kiln was not tested with OVN " + ovn.version +
+                "; the newest tested release is OVN " + resources::kNewestTestedOvn + '\n');
   return checks::TestbedOptions{ovn,
                                 world.environment,
                                 {arguments.down.begin(), arguments.down.end()},

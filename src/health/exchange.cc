@@ -48,16 +48,29 @@ std::string neighbour_request(const Injection& at, const NeighbourRequest& reque
                           pattern);
 }
 
+std::optional<int> output_table_in(const std::string& dumped_flows) {
+  constexpr std::string_view kTable = "table=";
+  for (const std::string& flow : split(dumped_flows, '\n')) {
+    const std::size_t start = flow.find(kTable);
+    const bool delivers = flow.contains(" actions=output:") || flow.contains(" actions=clone(ct_clear");
+    if (start != std::string::npos && flow.contains("reg15=") && delivers)
+      return number_in<int>(
+          flow.substr(start + kTable.size(), flow.find(',', start) - start - kTable.size()));
+  }
+  return std::nullopt;
+}
+
 std::vector<Answers> read_answers(const std::vector<std::string>& lines) {
   std::vector<Answers> all;
   for (const std::string& line : lines) {
     if (!line.starts_with("answers\t")) continue;
     std::vector<std::string> fields = split(line, '\t');
-    fields.resize(5);
+    fields.resize(6);
     all.push_back({.is_known = true,
                    .count = number_in<int>(fields[1]).value_or(0),
                    .dropping_flow = fields[3],
-                   .is_diverted = !fields[4].empty()});
+                   .is_diverted = !fields[4].empty(),
+                   .output_table = output_table_in(fields[5])});
     for (const std::string& digits : split(fields[2], ',')) all.back().macs.insert(mac_from_digits(digits));
   }
   return all;

@@ -36,12 +36,17 @@ struct NeighbourRequest {
   std::optional<Mac> frame_source = {};
 };
 
+/// The OpenFlow table in which OVN hands packets to interfaces. Its number depends on the release, so it is
+/// taken from the output of `ovs-ofctl dump-flows`.
+std::optional<int> output_table_in(const std::string& dumped_flows);
+
 struct Answers {
   bool is_known = false;
   int count = 0;  ///< for the copies of the best round
   std::set<Mac> macs = {};
   std::string dropping_flow = {};  ///< of an unanswered request: "" if no flow drops it, "?" if not traced
   bool is_diverted = false;        ///< answers came to the host, but did not enter the bridge
+  std::optional<int> output_table = {};  ///< with `dropping_flow`, if it was found
 
   bool is_lost() const { return is_known && count == 0; }
 };

@@ -24,8 +24,9 @@ constexpr Duration kStartPoll{10};
 
 class Startup {
  public:
-  Startup(const Sandbox& sandbox, const Installation& ovn, ProcessGroup& processes)
-      : sandbox_(sandbox), ovn_(ovn), processes_(processes) {
+  Startup(const Sandbox& sandbox, const Installation& ovn, ProcessGroup& processes,
+          std::string encap = "geneve")
+      : sandbox_(sandbox), ovn_(ovn), processes_(processes), encap_(std::move(encap)) {
     for (const std::string prefix : {"OVS_", "OVN_"})
       for (const char* const name : {"RUNDIR", "LOGDIR", "DBDIR", "SYSCONFDIR"})
         variables_[prefix + name] = sandbox.directory;
@@ -112,12 +113,12 @@ class Startup {
     return start("ovsdb-server", arguments, daemon);
   }
 
-  static Result<> configure_chassis(ovsdb::Client& local, const std::string& name,
-                                    const std::string& endpoint, const Sandbox& central) {
+  Result<> configure_chassis(ovsdb::Client& local, const std::string& name, const std::string& endpoint,
+                             const Sandbox& central) const {
     const ovsdb::Value ids = ovsdb::Value::string_map({{"system-id", name},
                                                        {"hostname", name},
                                                        {"ovn-remote", central.remote(Database::southbound)},
-                                                       {"ovn-encap-type", "geneve"},
+                                                       {"ovn-encap-type", encap_},
                                                        {"ovn-encap-ip", endpoint},
                                                        {"ovn-bridge-datapath-type", "dummy"}});
     const ovsdb::Row bridge{{"name", "br-int"},
@@ -158,6 +159,7 @@ class Startup {
   const Sandbox& sandbox_;
   const Installation& ovn_;
   ProcessGroup& processes_;
+  std::string encap_;
   Variables variables_;
   ovsdb::Deadline deadline_{kStartTimeout};
 };
@@ -179,24 +181,25 @@ Sandbox new_sandbox(const std::string& directory, const std::string& file, const
 
 }  // namespace
 
-Result<TemporarySandbox> start_temporary(const Installation& ovn, const Environment& environment) {
+Result<TemporarySandbox> start_temporary(const Installation& ovn, const Environment& environment,
+                                         const std::string& encap) {
   const std::string directory =
       parent_directory(environment) + '/' + name_prefix() + "tmp" + hexadecimal(SystemRandom().bytes(5));
   // The group comes first, so that the directory never exists without a process that will remove it.
   KILN_TRY_ASSIGN(ProcessGroup processes, ProcessGroup::start(directory));
   KILN_TRY_ASSIGN(FolderClaim claim, claim_directory(directory));
   const Sandbox sandbox = new_sandbox(directory, "", ovn, processes.id());
-  KILN_TRY(Startup(sandbox, ovn, processes).run());
+  KILN_TRY(Startup(sandbox, ovn, processes, encap).run());
   return TemporarySandbox{sandbox, std::move(claim), std::move(processes)};
 }
 
 Result<FurtherChassis> start_further_chassis(const Sandbox& sandbox, const Installation& ovn,
-                                             const std::string& name, int number) {
+                                             const std::string& name, int number, const std::string& encap) {
   const std::string directory = sandbox.directory + '/' + std::to_string(number);
   KILN_TRY_ASSIGN(ProcessGroup processes, ProcessGroup::start(directory));
   KILN_TRY(claim_directory(directory));
   const Sandbox files = new_sandbox(directory, "", ovn, processes.id());
-  KILN_TRY(Startup(files, ovn, processes).run_chassis(sandbox, name, tunnel_endpoint(number)));
+  KILN_TRY(Startup(files, ovn, processes, encap).run_chassis(sandbox, name, tunnel_endpoint(number)));
   return FurtherChassis{number, files, std::move(processes)};
 }
 

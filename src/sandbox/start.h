@@ -14,8 +14,10 @@ struct TemporarySandbox {
   ProcessGroup processes;
 };
 
-/// Both functions return once ovn-northd works and the chassis has registered.
-Result<TemporarySandbox> start_temporary(const Installation& ovn, const Environment& environment);
+/// Both functions return once ovn-northd works and the chassis has registered. `encap` is the type of its
+/// tunnels.
+Result<TemporarySandbox> start_temporary(const Installation& ovn, const Environment& environment,
+                                         const std::string& encap = "geneve");
 /// Starts the sandbox for a configuration. It runs until Sandbox::stop(). No daemon of an earlier sandbox for
 /// that file may still run.
 Result<Sandbox> start_detached(const std::string& file, const Installation& ovn,
@@ -29,8 +31,8 @@ struct FurtherChassis {
   ProcessGroup processes;
 };
 
-/// Returns once the chassis has registered. Its tunnels work only after connect_chassis().
+/// Returns once the chassis has registered. Its tunnels need an underlay: see underlay.h.
 Result<FurtherChassis> start_further_chassis(const Sandbox& sandbox, const Installation& ovn,
-                                             const std::string& name, int number);
+                                             const std::string& name, int number, const std::string& encap);
 
 }  // namespace kiln::sandbox

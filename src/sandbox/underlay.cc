@@ -18,7 +18,6 @@ namespace kiln::sandbox {
 namespace {
 
 constexpr Duration kUnderlayTimeout = std::chrono::minutes(2);
-constexpr const char* kUnderlayBridge = "br-phys";
 
 /// The options of the dummy interface that leads to each neighbour, by the neighbour's number.
 using Links = std::map<int, std::map<std::string, std::string>>;
@@ -73,10 +72,8 @@ Result<> add_underlay_bridge(const Sandbox& chassis, int number, const Links& li
   const std::string address = tunnel_endpoint(number) + "/24";
   KILN_TRY(vswitchd.call("netdev-dummy/ip4addr", {kUnderlayBridge, address}));
   KILN_TRY(vswitchd.call("ovs/route/add", {address, kUnderlayBridge}));
-  // A dummy bridge does not answer ARP requests.
-  for (const auto& [neighbour, options] : links)
-    KILN_TRY(vswitchd.call("tnl/neigh/set",
-                           {kUnderlayBridge, tunnel_endpoint(neighbour), underlay_mac(neighbour)}));
+  KILN_TRY(vswitchd.call("tnl/neigh/aging", {"3600"}));
+  for (const auto& [neighbour, options] : links) KILN_TRY(add_neighbour(vswitchd, neighbour));
   return {};
 }
 
@@ -84,6 +81,20 @@ Result<> add_underlay_bridge(const Sandbox& chassis, int number, const Links& li
 
 std::string tunnel_endpoint(int number) {
   return fmt::format("198.18.0.{}", number + 1);
+}
+
+Result<> add_underlay_bridge(const Sandbox& chassis, int number) {
+  return add_underlay_bridge(chassis, number, {});
+}
+
+Result<> add_neighbour(Control& vswitchd, int number) {
+  KILN_TRY(vswitchd.call("tnl/neigh/set", {kUnderlayBridge, tunnel_endpoint(number), underlay_mac(number)}));
+  return {};
+}
+
+Result<> add_route_for_mark(Control& vswitchd, const std::string& mark) {
+  KILN_TRY(vswitchd.call("ovs/route/add", {tunnel_endpoint(0) + "/24", kUnderlayBridge, "pkt_mark=" + mark}));
+  return {};
 }
 
 Result<> connect_chassis(const Sandbox& first, const std::vector<const FurtherChassis*>& others) {

@@ -105,6 +105,19 @@ sub dropping_flow {
   return $is_dropped ? $flow : '';
 }
 
+# A flow that hands packets to an interface or to another logical switch or router, or ''.
+my %delivering;
+sub delivering_flow {
+  my ($bridge) = @_;
+  return $delivering{$bridge} //= do {
+    my $found = '';
+    if (open my $flows, '-|', qw(ovs-ofctl -t 10 -O OpenFlow15 --no-stats dump-flows), $bridge) {
+      while (<$flows>) { $found = $1, last if /(table=.*reg15=.* actions=(?:output:|clone\(ct_clear))/ }
+    }
+    $found;
+  };
+}
+
 # The senders that a bridge has learned during this run, as "VLAN MAC". A cached flow delays the refresh of an entry.
 sub recent_senders {
   my ($bridge) = @_;
@@ -162,5 +175,6 @@ discard_diverted(@requests);
 my $traces = 0;
 for my $request (@requests) {
   my $flow = $request->{most} || !$request->{copies} || $request->{action} ne 'table' ? '' : $traces++ < MOST_TRACES ? dropping_flow($request) : '?';
-  print join("\t", 'answers', $request->{most}, join(',', sort keys %{$request->{macs}}), $flow, $request->{diverted} // ()), "\n";
+  print join("\t", 'answers', $request->{most}, join(',', sort keys %{$request->{macs}}), $flow, $request->{diverted} // '',
+    $flow =~ /cookie 0x/ ? delivering_flow($request->{bridge}) : ()), "\n";
 }

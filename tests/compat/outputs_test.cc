@@ -197,7 +197,7 @@ TEST(Outputs, trace) {
   using enum checks::Verdict;
   std::vector<json> documents;
   for (const auto verdict : {deny, partial, unknown}) {
-    checks::ProbeResult result;
+    checks::Trace result;
     result.outcome.verdict = verdict;
     if (verdict == partial) result.probe.via = checks::Via();
     documents.push_back(render::trace_json(result));
@@ -206,7 +206,7 @@ TEST(Outputs, trace) {
   checks::Hop managed;
   managed.place = {SourceFile("tenant.toml", "t01", nullptr), 1, 1, 1, 2};
   for (const auto protocol : {checks::Protocol::tcp, checks::Protocol::udp}) {
-    checks::ProbeResult result;
+    checks::Trace result;
     result.probe.service.protocol = protocol;
     result.probe.via = checks::Via();
     result.outcome.verdict = allow;

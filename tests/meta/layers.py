@@ -37,7 +37,8 @@ TOPOLOGY = re.compile(r'(?<!places\.)\b(?:texts?|at|find|column|text_in|option_i
                       r'\((?:[^()"]|\([^()]*\)|"options", )*'
                       r'"(router-port|peer|networks|addresses|dynamic_addresses|ha[-_]chassis[-_]group|gateway[-_]chassis)"\)')
 # The catalog describes these columns. The other files read the southbound database, copy a column, and read Open vSwitch's patch ports.
-MAY_READ_TOPOLOGY = ("network/", "catalog/", "checks/testbed/outage.cc", "checks/testbed/testbed.cc", "resources/ovs/host_links.cc")
+MAY_READ_TOPOLOGY = ("network/", "catalog/", "checks/testbed/outage.cc", "checks/testbed/testbed.cc",
+                     "checks/testbed/seating.cc", "resources/ovs/host_links.cc")
 
 READ = r'(?<!places\.)\b(?:texts?|at|find|column|text_in|option_in|option|entry|is_set|value|map|number|flag)\((?:[^()"]|\([^()]*\))*'
 # (the concept, how a copy of it looks, its home, and the files that may match for another reason)

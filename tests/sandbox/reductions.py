@@ -16,6 +16,7 @@ from collections import Counter
 from pathlib import Path
 
 import tomli_w
+from generated.by_hand import as_written
 from generated.claims import ports
 from generated.networks import SERVICES, generate
 from generated.shrink import places, without
@@ -70,7 +71,7 @@ def denials(configuration, dice):
 
 
 def is_valid(configuration, directory):
-    Path(directory, "kiln.toml").write_text(tomli_w.dumps(configuration))
+    Path(directory, "kiln.toml").write_text(tomli_w.dumps(as_written(configuration)))
     return subprocess.run([os.environ["KILN"], "validate"], cwd=directory, capture_output=True, check=False).returncode == 0
 
 
@@ -115,10 +116,10 @@ def compare(seed, release, directory):
     versions = [configuration, edited(configuration, directory, dice)]
     checks = denials(versions[1], dice)
     dice.shuffle(versions)
-    Path(directory, "kiln.toml").write_text(tomli_w.dumps(versions[0]))
+    Path(directory, "kiln.toml").write_text(tomli_w.dumps(as_written(versions[0])))
     subprocess.run("git init -q && git add kiln.toml && git -c user.name=t -c user.email=t@example.org commit -qm old",
                    shell=True, check=True, cwd=directory)
-    Path(directory, "kiln.toml").write_text(tomli_w.dumps(versions[1] | {"checks": checks}))
+    Path(directory, "kiln.toml").write_text(tomli_w.dumps(as_written(versions[1]) | {"checks": checks}))
     (reduced, sent), (full, sent_in_full) = results(release, directory), results(release, directory, "--exhaustive")
     for key in full | reduced:
         assert reduced.get(key) == full.get(key), f"{key}\nreduced: {reduced.get(key)}\nfull:    {full.get(key)}"

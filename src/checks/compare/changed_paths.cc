@@ -1,5 +1,7 @@
 #include "checks/compare/changed_paths.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -140,11 +142,17 @@ std::set<std::string> names_of_changed_ports(const Network& one, const Network& 
   return names;
 }
 
-std::map<Uuid, std::set<Uuid>> acls_of_switches(const Network& network) {
-  std::map<Uuid, std::set<Uuid>> found;
-  for (const auto& [on, acls] : acls_by_switch(network.model()))
-    for (const network::Row* const acl : acls) found[on->uuid].insert(acl->uuid);
-  return found;
+/// What the ACLs of a switch decide for all its packets: whether there are any, whether it tracks connections
+/// or exempts some from that, and how many tiers each stage has.
+std::set<std::string> traits_of(const std::vector<const network::Row*>& acls) {
+  std::set<std::string> traits;
+  for (const network::Row* const acl : acls) {
+    const network::Rank rank = network::rank_of(*acl);
+    const std::string& action = acl->text("action");
+    traits.insert({fmt::format("{} {}", std::to_underlying(rank.stage), rank.tier),
+                   action.starts_with("allow-") ? action : ""});
+  }
+  return traits;
 }
 
 /// What decides whether OVN accepts a rule that names this group or set, and does not ignore all of it.
@@ -186,7 +194,7 @@ std::set<std::pair<Number, Number>> elements_of(const std::string& set, const An
 bool have_other_chassis(const Versions<const Network*>& networks, const std::set<std::string>& down) {
   const Chassis before(networks.before->desired(), down);
   const Chassis after(networks.after->desired(), down);
-  return before.several_may_be_up() != after.several_may_be_up() ||
+  return !before.is_equipped_like(after) ||
          std::ranges::any_of(chassis_named_in(networks.after->tables()), [&](const std::string& name) {
            return !name.empty() && (before.is_up(name) != after.is_up(name) ||
                                     before.is_unknown(name) != after.is_unknown(name));
@@ -203,6 +211,7 @@ ChangedPaths::ChangedPaths(const Versions<const Analysis*>& analyses, const std:
   for (const auto& [one, other] :
        {std::pair(analyses.before, analyses.after), std::pair(analyses.after, analyses.before)}) {
     add_rows(one->network, other->network);
+    add_acls(*one, *other);
     add_hosts(one->network, other->network);
     add_rules(*one, *other);
   }
@@ -215,6 +224,90 @@ ChangedPaths::ChangedPaths(const Versions<const Analysis*>& analyses, const std:
       if (std::ranges::any_of(each.routers,
                               [&](const RouterLink& link) { return changed.contains(link.router); }))
         datapaths_.insert(uuid);
+  is_confined_ = !everything_ && find_changed_subnets(analyses.before->network) &&
+                 find_changed_subnets(analyses.after->network);
+}
+
+/// Returns false if a path may meet a change without an end on a changed switch, or with a changed address.
+bool ChangedPaths::find_changed_subnets(const Network& network) {
+  std::set<Uuid> changed = datapaths_;
+  changed.insert(with_other_acls_.begin(), with_other_acls_.end());
+  for (const Uuid& uuid : changed) {
+    if (network.table("Logical_Router").contains(uuid)) return false;
+    const auto on = network.switches().find(uuid);
+    if (on == network.switches().end()) continue;
+    if (!on->second.localnets.empty() || on->second.routers.size() > 1) return false;
+    for (const RouterLink& link : on->second.routers)
+      subnets_.insert(link.networks.begin(), link.networks.end());
+  }
+  const auto is_met = [&](const Ip& ip) {
+    return has_changed_address(ip) ||
+           std::ranges::any_of(subnets_, [&](const Prefix& subnet) { return subnet.contains(ip); });
+  };
+  const network::Model& model = network.model();
+  // A route may name its port and no next hop, and the source of a request may be translated to any address.
+  const auto may_lead_anywhere = [&](const network::Row& row) {
+    const network::Row* const port = model.named(catalog::logical_router_port(), row.text("output-port"));
+    return row.is_set("output-port") && (port == nullptr || std::ranges::any_of(ips_of(*port), is_met));
+  };
+  const auto is_met_source = [&](const network::Row& row) {
+    const std::optional<network::NatRule> nat = read_nat(row);
+    return nat && is_met(nat->external);
+  };
+  const auto has_changed_router = [&](const network::Row& port) {
+    return std::ranges::any_of(ips_of(port), [&](const Ip& ip) { return has_changed_address(ip); });
+  };
+  const auto forces_source = [](const network::Row& router) {
+    return !router.option("lb_force_snat_ip").empty() || !router.option("dnat_force_snat_ip").empty();
+  };
+  const auto has_other_route = [&](const auto& named) {
+    return std::ranges::any_of(named.second.addresses, [&](const HostAddress& address) {
+      return std::ranges::any_of(
+          address.routes.value_or(std::vector<HostRoute>()),
+          [&](const HostRoute& route) { return route.gateway && has_changed_address(*route.gateway); });
+    });
+  };
+  return std::ranges::none_of(network.routes(), is_met, &Route::next_hop) &&
+         std::ranges::none_of(model.all(catalog::static_route()), may_lead_anywhere) &&
+         std::ranges::none_of(model.all(catalog::router_policy()), may_lead_anywhere) &&
+         std::ranges::none_of(model.all(catalog::nat()), is_met_source) &&
+         std::ranges::none_of(model.all(catalog::logical_router_port()), has_changed_router) &&
+         std::ranges::none_of(model.all(catalog::logical_router()), forces_source) &&
+         std::ranges::none_of(network.translations(), is_met, &Translation::hairpin_source) &&
+         std::ranges::none_of(network.ports(), has_other_route);
+}
+
+bool ChangedPaths::has_changed_address(const Ip& ip) const {
+  return std::ranges::any_of(addresses_,
+                             [&](const auto& one) { return (ip.value & one.second) == one.first; });
+}
+
+bool ChangedPaths::may_reach(const End& end) const {
+  if (!is_confined_) return true;
+  const auto [known, is_new] = reached_.try_emplace(end);
+  if (!is_new) return known->second;
+  std::vector<Ip> addresses{end.ip};
+  bool is_near = has_changed_end(end);
+  for (const Analysis* const analysis : {analyses_.before, analyses_.after}) {
+    const Network& network = analysis->network;
+    // The other backends of a VIP are on the paths to this one.
+    for (std::size_t at = 0; at < addresses.size(); ++at) {
+      std::vector<Ip> next;
+      for (const Translation* const translation : network.translations_to(addresses[at]))
+        next.push_back(translation->outer.ip);
+      for (const Translation* const translation : network.translations_of(addresses[at]))
+        for (const Via& inner : translation->inner) next.push_back(inner.ip);
+      for (const Ip& ip : next)
+        if (std::ranges::count(addresses, ip) == 0) addresses.push_back(ip);
+    }
+    const auto port = network.ports().find(end.port);
+    is_near = is_near || (port != network.ports().end() && is_changed(port->second.on));
+  }
+  return known->second = is_near || std::ranges::any_of(addresses, [&](const Ip& ip) {
+                           return has_changed_address(ip) ||
+                                  std::ranges::any_of(
+                                      subnets_, [&](const Prefix& subnet) { return subnet.contains(ip); });
+                         });
 }
 
 void ChangedPaths::add_address(const Ip& ip) {
@@ -272,12 +365,13 @@ void ChangedPaths::add_rows(const Network& one, const Network& other) {
   for (const auto& [name, table] : one.tables())
     for (const auto& [uuid, row] : table) {
       // No probe of a connection is a DNS query.
-      if (name == "NB_Global" || name == "DNS") continue;
+      if (name == "NB_Global" || name == "DNS" || name == "ACL") continue;
       // A port that is added or removed is a change of its own.
       if (const auto same = other.table(name).find(uuid);
           same != other.table(name).end() &&
-          (same->second == row || (name == "Logical_Switch" && differ_only_in(same->second, row, {"ports"}) &&
-                                   !has_moved_port(row, same->second, other))))
+          (same->second == row ||
+           (name == "Logical_Switch" && differ_only_in(same->second, row, {"ports", "acls"}) &&
+            !has_moved_port(row, same->second, other))))
         continue;
       changed.insert(uuid);
       everything_ =
@@ -288,14 +382,41 @@ void ChangedPaths::add_rows(const Network& one, const Network& other) {
   add_rows_naming(one, names_of_changed_ports(one, other), changed);
   add_monitors(one, other, changed);
   add_rows_by_address(one, other, changed);
-  std::map<Uuid, std::set<Uuid>> acls = acls_of_switches(other);
-  for (const auto& [on, own] : acls_of_switches(one))
-    if (own != acls[on] || std::ranges::any_of(own, [&](const Uuid& acl) { return changed.contains(acl); }))
-      datapaths_.insert(on);
   add_holders(one, changed);
   for (const char* const table : {"Logical_Switch", "Logical_Router"})
     for (const auto& [uuid, row] : one.table(table))
       if (changed.contains(uuid)) datapaths_.insert(uuid);
+}
+
+void ChangedPaths::add_acls(const Analysis& one, const Analysis& other) {
+  std::map<Uuid, std::vector<const network::Row*>> others;
+  for (auto& [on, acls] : acls_by_switch(other.network.model())) others[on->uuid] = std::move(acls);
+  for (const auto& [on, acls] : acls_by_switch(one.network.model())) {
+    std::map<Uuid, const network::Row*> same;
+    for (const network::Row* const acl : others[on->uuid]) same[acl->uuid] = acl;
+    if (traits_of(acls) != traits_of(others[on->uuid])) datapaths_.insert(on->uuid);
+    for (const network::Row* const acl : acls) {
+      if (same.contains(acl->uuid) && *same.at(acl->uuid)->columns == *acl->columns) continue;
+      with_other_acls_.insert(on->uuid);
+      // kiln may fail to parse a match that OVN accepts.
+      if (const auto rule = one.rules.all().find(acl->uuid); rule == one.rules.all().end())
+        datapaths_.insert(on->uuid);
+      else
+        acls_[&one][on->uuid].push_back(&rule->second);
+    }
+  }
+}
+
+bool ChangedPaths::meets_changed_acl(const PairPath& path, const Analysis& analysis) const {
+  const auto changed = acls_.find(&analysis);
+  if (changed == acls_.end()) return false;
+  for (const Course& course : path.courses())
+    for (const Uuid& on : course.datapaths)
+      if (const auto rules = changed->second.find(on);
+          rules != changed->second.end() &&
+          std::ranges::any_of(rules->second, [&](const Rule* rule) { return path.may_match(*rule); }))
+        return true;
+  return false;
 }
 
 void ChangedPaths::add_hosts(const Network& one, const Network& other) {
@@ -367,13 +488,16 @@ void ChangedPaths::add_rules(const Analysis& one, const Analysis& other) {
 }
 
 bool ChangedPaths::touches(const Course& course) const {
+  return touches_more_than_acls(course) || std::ranges::any_of(course.datapaths, [&](const Uuid& uuid) {
+           return with_other_acls_.contains(uuid);
+         });
+}
+
+bool ChangedPaths::touches_more_than_acls(const Course& course) const {
   const auto passes = [&](const std::set<Uuid>& some) {
     return std::ranges::any_of(course.datapaths, [&](const Uuid& uuid) { return some.contains(uuid); });
   };
-  const auto has_changed = [&](const Ip& ip) {
-    return std::ranges::any_of(addresses_,
-                               [&](const auto& one) { return (ip.value & one.second) == one.first; });
-  };
+  const auto has_changed = [&](const Ip& ip) { return has_changed_address(ip); };
   return course.is_cut_short || passes(datapaths_) ||
          (passes(by_address_) && (std::ranges::any_of(course.sources, has_changed) ||
                                   std::ranges::any_of(course.neighbours, has_changed) ||
@@ -381,30 +505,30 @@ bool ChangedPaths::touches(const Course& course) const {
 }
 
 /// A path need not reach the rows that make its target what it is.
-bool ChangedPaths::has_changed_end(const Probe& probe) const {
+bool ChangedPaths::has_changed_end(const End& end) const {
   const Network& before = analyses_.before->network;
   const Network& after = analyses_.after->network;
   const auto is_same = [](const Translation* one, const Translation* other) {
     return one->row->uuid == other->row->uuid && one->outer == other->outer &&
            one->protocol == other->protocol;
   };
-  const auto has_changed = [&](const End& end) {
-    if (!end.port.empty()) return changed_ports_.contains(end.port);
-    return before.is_outside(end.ip) != after.is_outside(end.ip) ||
-           !std::ranges::equal(before.translations_of(end.ip), after.translations_of(end.ip), is_same);
-  };
-  return has_changed(probe.from) || has_changed(probe.to) || (probe.via && has_changed({"", probe.via->ip}));
+  if (!end.port.empty()) return changed_ports_.contains(end.port);
+  return before.is_outside(end.ip) != after.is_outside(end.ip) ||
+         !std::ranges::equal(before.translations_of(end.ip), after.translations_of(end.ip), is_same);
 }
 
 bool ChangedPaths::has(const PairPath& before, const PairPath& after) const {
   // Rows elsewhere decide who answers on a physical network, and where the physical routers deliver.
   const auto is_unchanged = [&](const Course& one, const Course& other) {
-    return !touches(one) && !touches(other) && one.datapaths == other.datapaths &&
-           one.endings == other.endings && one.open.size() == other.open.size() &&
-           one.unassigned == other.unassigned;
+    return !touches_more_than_acls(one) && !touches_more_than_acls(other) &&
+           one.datapaths == other.datapaths && one.endings == other.endings &&
+           one.open.size() == other.open.size() && one.unassigned == other.unassigned;
   };
-  return everything_ || before.probe() != after.probe() || has_changed_end(before.probe()) ||
-         !std::ranges::equal(before.courses(), after.courses(), is_unchanged);
+  const Probe& probe = before.probe();
+  return everything_ || probe != after.probe() || has_changed_end(probe.from) || has_changed_end(probe.to) ||
+         (probe.via && has_changed_end({"", probe.via->ip})) ||
+         !std::ranges::equal(before.courses(), after.courses(), is_unchanged) ||
+         meets_changed_acl(before, *analyses_.before) || meets_changed_acl(after, *analyses_.after);
 }
 
 bool ChangedPaths::has(const PairPath& before) const {
@@ -419,11 +543,14 @@ bool ChangedPaths::has(const PairPath& before) const {
 
 bool ChangedPaths::is_near(const EndVersions& host) const {
   const auto has_changed = [&](const std::optional<End>& end, const Network& network) {
-    if (!end || end->port.empty()) return !datapaths_.empty();
+    if (!addresses_.empty() && (!end || may_reach(*end))) return true;
+    if (!end || end->port.empty()) return !datapaths_.empty() || !with_other_acls_.empty();
     if (changed_ports_.contains(end->port)) return true;
-    return datapaths_.contains(network.ports().at(end->port).on);
+    return is_changed(network.ports().at(end->port).on);
   };
-  return everything_ || !addresses_.empty() || has_changed(host.before, analyses_.before->network) ||
+  // A DHCP request is from the first address to the last.
+  return everything_ || has_changed_address({false, 0}) || has_changed_address({false, 0xffffffff}) ||
+         has_changed(host.before, analyses_.before->network) ||
          has_changed(host.after, analyses_.after->network);
 }
 

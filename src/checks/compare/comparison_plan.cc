@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <future>
+#include <numeric>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -33,16 +34,19 @@ Probe with_service(Probe probe, const Cell& cell) {
 }
 
 /// Link-local addresses are left out, because they have few partners.
-std::size_t count_pairs(const EndClasses& classes) {
-  std::map<bool, std::size_t> sources;  // by Ip::v6
-  std::map<bool, std::size_t> targets;
+std::size_t count_pairs(const EndClasses& classes, const std::vector<bool>& is_near) {
+  std::map<std::pair<bool, bool>, std::size_t> sources;  // by Ip::v6, and by whether they are near
+  std::map<std::pair<bool, bool>, std::size_t> targets;
   for (std::size_t at = 0; at < classes.all.size(); ++at) {
     const Ip ip = classes.all[at].sample().ip;
     if (ip.is_link_local() || (at >= classes.first_overlapping && at < classes.sources)) continue;
-    sources[ip.v6] += at < classes.sources ? 1 : 0;
-    ++targets[ip.v6];
+    sources[{ip.v6, is_near[at]}] += at < classes.sources ? 1 : 0;
+    ++targets[{ip.v6, is_near[at]}];
   }
-  return (sources[false] * targets[false]) + (sources[true] * targets[true]);
+  std::size_t pairs = 0;
+  for (const auto& [kind, count] : sources)
+    pairs += count * (targets[{kind.first, true}] + (kind.second ? targets[{kind.first, false}] : 0));
+  return pairs;
 }
 
 }  // namespace
@@ -70,14 +74,20 @@ Versions<Value> ComparisonPlan::in_both_versions(const Work& work) const {
   return {before_ ? earlier.get() : Value(), std::move(later)};
 }
 
+bool ComparisonPlan::is_behind_own_router(const EndVersions& end, const Ip& ip) const {
+  return (end.after && after_.analysis.forwarding.is_behind_own_router(*end.after, ip)) ||
+         (before_ && end.before && before_->analysis.forwarding.is_behind_own_router(*end.before, ip));
+}
+
 /// The overlapping outside hosts that the rows on the way of this class tell from the other outside hosts.
 std::set<std::size_t> ComparisonPlan::overlapping_for(const EndClass& each) const {
   std::set<std::size_t> found;
   if (each.sample().is_outside || each.sample().ip.is_link_local()) return found;
   std::vector<std::pair<std::size_t, Ip>> hosts;
   for (std::size_t at = 0; at < classes_.sources; ++at)
-    if (const End host = classes_.all[at].sample();
-        host.is_outside && host.ip.v6 == each.sample().ip.v6 && !host.ip.is_link_local())
+    if (const End host = classes_.all[at].sample(); host.is_outside && host.ip.v6 == each.sample().ip.v6 &&
+                                                    !host.ip.is_link_local() &&
+                                                    !is_behind_own_router(each.members.front(), host.ip))
       hosts.emplace_back(at, host.ip);
   const EndVersions& ends = each.members.front();
   auto signatures = in_both_versions<std::vector<std::string>>([&](const Analysis& analysis, auto version) {
@@ -107,14 +117,29 @@ std::set<std::size_t> ComparisonPlan::overlapping_for(const EndClass& each) cons
 
 bool ComparisonPlan::is_needed(std::size_t host, std::size_t other) {
   if (host < classes_.first_overlapping || host >= classes_.sources) return true;
+  const Ip ip = classes_.all[host].sample().ip;
+  if (ip.v6 != classes_.all[other].sample().ip.v6 ||
+      is_behind_own_router(classes_.all[other].members.front(), ip))
+    return false;
   const auto [known, is_new] = overlapping_.try_emplace(other);
   if (is_new) known->second = overlapping_for(classes_.all[other]);
   return known->second.contains(host);
 }
 
 Result<> ComparisonPlan::fill(const Progress& progress) {
-  if (count_pairs(classes_) > kMostPairs) return past_limit("pairs of endpoints", kMostPairs);
   const std::vector<EndClass>& all = classes_.all;
+  // Only the pairs with an end near a change can differ.
+  std::vector<bool> is_near;
+  std::vector<std::size_t> every(all.size());
+  std::iota(every.begin(), every.end(), 0);
+  for (const EndClass& each : all)
+    is_near.push_back(!changed_ || options_.with_matrix || each.via ||
+                      std::ranges::any_of(each.members, [&](const EndVersions& end) {
+                        return !end.before || end.before != end.after || changed_->may_reach(*end.before);
+                      }));
+  std::vector<std::size_t> near = every;
+  std::erase_if(near, [&](std::size_t at) { return !is_near[at]; });
+  if (count_pairs(classes_, is_near) > kMostPairs) return past_limit("pairs of endpoints", kMostPairs);
   const auto is_full = [&] { return after_.sampler.is_full() || (before_ && before_->sampler.is_full()); };
   for (std::size_t from = 0; from < classes_.sources && !is_full(); ++from) {
     // The overlapping outside hosts are many, but few of them have a partner.
@@ -123,7 +148,7 @@ Result<> ComparisonPlan::fill(const Progress& progress) {
           {fmt::format("chose the probes from {} of {} classes of endpoints", from, total), from, total});
     const bool is_outside = all[from].sample().is_outside;
     std::vector<Pair> pairs;
-    for (std::size_t to = 0; to < all.size(); ++to)
+    for (const std::size_t to : is_near[from] ? every : near)
       if (!(is_outside && !all[to].via && all[to].sample().is_outside) && is_needed(from, to) &&
           is_needed(to, from))
         if (Probes probes = probes_between(all[from], all[to]); probes.before || probes.after)

@@ -71,6 +71,7 @@ class ComparisonPlan {
   template <typename Value, typename Work>
   Versions<Value> in_both_versions(const Work& work) const;
   Result<> fill(const Progress& progress);
+  bool is_behind_own_router(const EndVersions& end, const Ip& ip) const;
   bool is_needed(std::size_t host, std::size_t other);
   std::set<std::size_t> overlapping_for(const EndClass& each) const;
   Probes probes_between(const EndClass& sources, const EndClass& targets) const;

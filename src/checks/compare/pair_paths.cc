@@ -28,6 +28,30 @@ bool PairPath::may_arrive(std::size_t first_hop) const {
   return may_arrive_[first_hop];
 }
 
+bool PairPath::has_dns_responder() const {
+  const auto exempts = [&](const Uuid& on) {
+    return analysis_->rules.pipelines_of(on).contains("to-lport") && has_dns_records(on, analysis_->network);
+  };
+  return std::ranges::any_of(courses_, [&](const Course& course) {
+    return !course.is_closed() && std::ranges::any_of(course.datapaths, exempts);
+  });
+}
+
+bool PairPath::may_match(const Rule& rule) const {
+  using namespace match::protocols;
+  const auto fits = [&](Packet packet) {
+    packet.inport.is_any = packet.outport.is_any = true;
+    return analysis_->rules.matcher().may_match(rule.match, packet);
+  };
+  const auto fits_leg = [&](bool is_request) {
+    Packet packet = analysis_->forwarding.leg_of(probe_, courses_, is_request).packet;
+    packet.protocols = probe_.from.ip.v6 ? kIp6 : kIp4;
+    std::erase_if(packet.values, [](const auto& field) { return !tests_address({{.field = field.first}}); });
+    return fits(std::move(packet));
+  };
+  return fits_leg(true) || fits_leg(false) || fits({kArp});
+}
+
 /// The target's port is the destination of the request, and the source of the reply.
 void PairPath::add_rules(Protocol protocol, bool is_request, PortTests& tests) const {
   const std::string field = std::string(to_string(protocol)) + (is_request ? ".dst" : ".src");

@@ -37,6 +37,10 @@ class PairPath {
   const std::vector<Course>& courses() const { return courses_; }
   /// False if no service can arrive through this first hop, whatever the rules say.
   bool may_arrive(std::size_t first_hop) const;
+  /// True if a request that may arrive passes a switch with DNS records and `to-lport` ACLs.
+  bool has_dns_responder() const;
+  /// False only if the rule matches no request, reply or ARP of any protocol on it.
+  bool may_match(const Rule& rule) const;
   const PortTests& port_tests(Protocol protocol) const;
 
  private:

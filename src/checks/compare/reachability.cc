@@ -56,6 +56,11 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
     return finding;
   };
   if (outcome.verdict == Verdict::unknown) return with(Access::unknown, without_places(outcome.reason));
+  if (outcome.verdict == Verdict::partial && outcome.placements.size() > 1) {
+    for (const Placement& placement : outcome.placements)
+      if (placement.verdict != Verdict::deny) finding.receivers.insert(placement.text);
+    return with(Access::some, "depending on the nodes of the ends");
+  }
   if (outcome.verdict == Verdict::partial) return with(Access::some, "for some backends or paths");
   if (outcome.verdict == Verdict::allow && outcome.untranslated)
     return with(Access::some, "without SNAT, the reply needs a route outside of OVN");
@@ -80,6 +85,8 @@ class Evaluation {
   Result<Reachability> run(Testbed* before, Testbed& after, bool with_matrix,
                            const Comparison::Work& on_before, const Comparison::Work& on_after) {
     Reachability result;
+    after.expect(plan_.after().sampler.ports());
+    if (plan_.before() != nullptr) before->expect(plan_.before()->sampler.ports());
     std::future<Result<Findings>> earlier = std::async(std::launch::async, [&]() -> Result<Findings> {
       if (on_before) KILN_TRY(on_before());
       return plan_.before() == nullptr ? Findings()
@@ -106,7 +113,7 @@ class Evaluation {
   Result<Findings> examine(ComparisonPlan::Version& version, Testbed& testbed,
                            Access Versions<Access>::* access) {
     const bool is_old = access == &Versions<Access>::before;
-    Examiner examiner(testbed, version.analysis, plan_.distinctions().source_ports());
+    Examiner examiner(testbed, version.analysis, plan_.distinctions());
     KILN_TRY_ASSIGN(const auto results, version.sampler.run(examiner));
     for (std::size_t number = 0; number < version.cells.size(); ++number)
       if (version.sampler.assumed(number) == Sampler::Assumed::allowed)
@@ -246,8 +253,8 @@ class Evaluation {
   Result<> ping_routers(const Versions<Testbed*>& testbeds, Uncompared& uncompared) {
     const Versions<std::vector<Probe>>& echoes = uncompared.echoes();
     if (echoes.after.empty()) return {};
-    Examiner earlier(*testbeds.before, plan_.before()->analysis, plan_.distinctions().source_ports());
-    Examiner later(*testbeds.after, plan_.after().analysis, plan_.distinctions().source_ports());
+    Examiner earlier(*testbeds.before, plan_.before()->analysis, plan_.distinctions());
+    Examiner later(*testbeds.after, plan_.after().analysis, plan_.distinctions());
     KILN_TRY_ASSIGN(const std::vector<Outcome> then, earlier.decide(echoes.before));
     KILN_TRY_ASSIGN(const std::vector<Outcome> now, later.decide(echoes.after));
     for (std::size_t at = 0; at < now.size(); ++at)

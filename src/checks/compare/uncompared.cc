@@ -69,6 +69,10 @@ std::string text_of_setting(const ovsdb::Value& value, const Network& network) {
   return join({parts.begin(), parts.end()}, ",");
 }
 
+std::vector<Uuid> dns_rows_of(const Uuid& on, const Network& network) {
+  return ovsdb::column(network.table("Logical_Switch").at(on), "dns_records").as_uuids();
+}
+
 /// The names that hosts on a switch can resolve, except those of the given addresses.
 TextMap names_on(const Uuid& on, const Network& network, const std::set<Ip>& left_out) {
   const network::Model& model = network.model();
@@ -205,10 +209,17 @@ void Uncompared::add_names(const std::vector<PortVersions>& ports) {
         (spec == nullptr || network::allocation_of(*spec).ips.empty()))
       differences_["connections to the earlier addresses of "].insert("port " + after->label);
   }
-  for (const auto& [before, after] : switches)
-    if (names_on(before, *networks_.before, changed.before) !=
-        names_on(after, *networks_.after, changed.after))
+  std::map<Versions<std::vector<Uuid>>, bool> differs;  // many switches have the same DNS rows
+  for (const auto& [before, after] : switches) {
+    const Versions<std::vector<Uuid>> rows{dns_rows_of(before, *networks_.before),
+                                           dns_rows_of(after, *networks_.after)};
+    const auto [known, is_new] = differs.try_emplace(rows);
+    if (is_new)
+      known->second = names_on(before, *networks_.before, changed.before) !=
+                      names_on(after, *networks_.after, changed.after);
+    if (known->second)
       differences_["the DNS records of "].insert("switch " + networks_.after->switches().at(after).label);
+  }
 }
 
 void Uncompared::add_settings(const std::vector<PortVersions>& ports) {

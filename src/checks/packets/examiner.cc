@@ -23,11 +23,12 @@ bool is_witness(const Outcome& traced) {
 
 }  // namespace
 
-Examiner::Examiner(Testbed& testbed, Analysis& analysis, std::vector<int> source_ports)
+Examiner::Examiner(Testbed& testbed, Analysis& analysis, const Distinctions& distinctions)
     : testbed_(testbed),
       forwarding_(analysis.forwarding),
-      prober_(testbed, forwarding_, analysis.unsupported, std::move(source_ports)),
+      prober_(testbed, forwarding_, analysis.unsupported, distinctions.source_ports()),
       explainer_(testbed, prober_, forwarding_),
+      everywhere_(testbed, analysis, distinctions),
       variants_(analysis.variants),
       overlaps_(analysis.overlaps) {}
 
@@ -91,6 +92,11 @@ Result<> Examiner::find_witness(const Probe& probe, Outcome& outcome) {
 }
 
 Result<std::vector<Outcome>> Examiner::decide(const std::vector<Probe>& probes) {
+  return everywhere_.decide(probes, [this](const std::vector<Probe>& some) { return decide_in_place(some); });
+}
+
+Result<std::vector<Outcome>> Examiner::decide_in_place(const std::vector<Probe>& probes) {
+  dead_ends_.clear();
   KILN_TRY_ASSIGN(std::vector<Outcome> outcomes, prober_.run(probes, [&](std::size_t sent) {
     testbed_.progress()({fmt::format("sent {} of {} probes", sent, probes.size()), sent, probes.size()});
   }));
@@ -115,7 +121,8 @@ Result<std::vector<Outcome>> Examiner::decide(const std::vector<Probe>& probes) 
   return outcomes;
 }
 
-Result<std::vector<Examination>> Examiner::decide_with_variants(const std::vector<Probe>& probes) {
+Result<std::vector<Examination>> Examiner::decide_with_variants(
+    const std::vector<Probe>& probes, const std::map<std::size_t, std::vector<Probe>>& evasions) {
   KILN_TRY_ASSIGN(std::vector<Outcome> outcomes, decide(probes));
   std::vector<Examination> results;
   results.reserve(probes.size());
@@ -128,6 +135,9 @@ Result<std::vector<Examination>> Examiner::decide_with_variants(const std::vecto
       continue;
     Variation variation = verdict == Verdict::allow ? variants_.of_allowed(probes[at], result.outcome)
                                                     : variants_.of_denied(probes[at], result.outcome);
+    for (const Probe& probe :
+         verdict == Verdict::deny && evasions.contains(at) ? evasions.at(at) : std::vector<Probe>())
+      if (std::ranges::count(variation.probes, probe) == 0) variation.probes.push_back(probe);
     result.problem = std::move(variation.problem);
     if (!variation.probes.empty() && varied.size() > kMostProbes) {
       result.problem =
@@ -145,6 +155,10 @@ Result<std::vector<Examination>> Examiner::decide_with_variants(const std::vecto
 }
 
 Result<> Examiner::explain(const Probe& probe, Outcome& outcome) {
+  if (!outcome.path && outcome.seats) {
+    testbed_.assign(*outcome.seats);
+    KILN_TRY(testbed_.plug({}));
+  }
   if (!outcome.path) KILN_TRY(explainer_.explain(probe, outcome));
   name_lost_gateways(testbed_.failover(), testbed_.network(), probe, outcome);
   return prober_.release_claims();

@@ -5,6 +5,7 @@
 #include <cstddef>
 
 #include "base/text.h"
+#include "model/bgp.h"
 
 namespace kiln::checks {
 namespace {
@@ -25,17 +26,19 @@ std::string groups_with_own_hash(std::string_view dumped_groups) {
     const std::size_t type = line.find(",type=select");
     const std::size_t buckets = line.find(",bucket=");
     if (type == std::string::npos || buckets == std::string::npos) continue;
-    // The basis is the group's id, so a connection keeps its backend when more groups appear.
+    // The basis follows from the buckets, so a connection keeps its backend when the group is installed
+    // again.
     const std::string_view group = trim(std::string_view(line).substr(0, type));
     groups += fmt::format(
         "{},type=select,selection_method=hash,selection_method_param={},fields(ip_src,ip_dst,ipv6_src,ipv6_"
         "dst,nw_ttl,tcp_src,tcp_dst,udp_src,udp_dst){}\n",
-        group, group.substr(group.find('=') + 1), line.substr(buckets));
+        group, stable_number(line.substr(buckets)), line.substr(buckets));
   }
   return groups;
 }
 
-std::string looped_patch_flows(std::string_view dumped_flows, const std::string& loop_interface) {
+std::string looped_patch_flows(std::string_view dumped_flows, int output_table,
+                               const std::string& loop_interface) {
   constexpr std::string_view kActions = " actions=clone(";
   constexpr int kMostTags = 4094;
   std::string flows;
@@ -48,14 +51,14 @@ std::string looped_patch_flows(std::string_view dumped_flows, const std::string&
       continue;
     const std::size_t body = actions + kActions.size();
     flows += fmt::format(
-        "cookie={0},table=65,priority=65000,dl_dst=00:00:00:00:00:00/"
+        "cookie={0},table={7},priority=65000,dl_dst=00:00:00:00:00:00/"
         "01:00:00:00:00:00,{1},actions=clone(set_field:65535->in_port,push_vlan:0x8100,set_field:{2}->vlan_"
         "vid,"
         "set_field:{3}->vlan_pcp,output:{4})\n"
         "cookie={0},table=0,priority=65000,in_port={4},dl_vlan={5},actions=pop_vlan,set_field:65535->in_port,"
         "{6}\n",
         kLoopCookie, line.substr(match, actions - match), 0x1000 + tag, kLoopPriority, loop_interface, tag,
-        line.substr(body, line.size() - body - 1));
+        line.substr(body, line.size() - body - 1), output_table);
   }
   return flows;
 }

@@ -40,6 +40,27 @@ void add_dhcp_probes(const Port& port, std::vector<Probe>& probes) {
   }
 }
 
+/// A client renews its lease by unicast. If nothing has the server's address, it later does so by broadcast.
+void add_renewal(const Port& port, const Forwarding& forwarding, std::vector<Probe>& probes) {
+  const Network& network = forwarding.network();
+  const network::Row* const dhcp = network.model().reference(row_of_port(port, network), "dhcpv4-options");
+  const std::optional<Ip> server = dhcp == nullptr ? std::nullopt : network::dhcp_offer(*dhcp).server;
+  const auto address =
+      std::ranges::find_if(port.addresses, [](const HostAddress& one) { return !one.ip.v6; });
+  if (server && address != port.addresses.end() && forwarding.is_answered(port.on, *server))
+    probes.push_back(
+        setup_probe({port.label, address->ip}, {"", *server}, {Protocol::udp, 67}, Exchange::dhcp_renewal));
+}
+
+void judge_renewal(Outcome& outcome) {
+  if (outcome.verdict == Verdict::deny && outcome.reached >= Reached::network)
+    outcome.reason = "the guest cannot renew its lease, because its request gets no answer";
+  if (outcome.verdict != Verdict::allow || read_offer(Exchange::dhcp_renewal, outcome.answer)) return;
+  outcome.verdict = Verdict::partial;
+  outcome.reason = "the server refuses to renew the lease";
+  outcome.path.emplace();
+}
+
 /// A host that DHCP does not configure is taken to use the resolvers of its switch, or else its gateway.
 std::optional<Ip> resolver_of(const Port& port, const Network& network) {
   const network::Row& row = row_of_port(port, network);
@@ -161,9 +182,11 @@ void judge_lookup(Outcome& ip4, Outcome& ip6) {
 
 }  // namespace
 
-void add_setup_probes(const TrafficSpec& traffic, const Port& port, const Network& network,
+void add_setup_probes(const TrafficSpec& traffic, const Port& port, const Forwarding& forwarding,
                       std::vector<Probe>& probes, Expansion& expansion) {
+  const Network& network = forwarding.network();
   if (traffic.dhcp) add_dhcp_probes(port, probes);
+  if (traffic.dhcp && traffic.expects_allow()) add_renewal(port, forwarding, probes);
   if (traffic.resolve.empty()) return;
   const std::optional<Ip> server = resolver_of(port, network);
   const auto address = std::ranges::find_if(
@@ -182,6 +205,7 @@ void judge_setup(std::span<ProbeResult> results, const Forwarding& forwarding,
                  std::vector<std::string>& notes) {
   for (std::size_t at = 0; at < results.size(); ++at) {
     if (!results[at].probe.is_unicast()) judge_offer(results[at], forwarding, notes);
+    if (results[at].probe.exchange == Exchange::dhcp_renewal) judge_renewal(results[at].outcome);
     if (results[at].probe.exchange == Exchange::dns_a)
       judge_lookup(results[at].outcome, results[at + 1].outcome);
   }

@@ -11,7 +11,7 @@
 
 namespace kiln::checks {
 
-void add_setup_probes(const TrafficSpec& traffic, const Port& port, const Network& network,
+void add_setup_probes(const TrafficSpec& traffic, const Port& port, const Forwarding& forwarding,
                       std::vector<Probe>& probes, Expansion& expansion);
 
 /// Turns the answers that arrived into verdicts. The probes are in the order of add_setup_probes().

@@ -11,6 +11,7 @@
 #include "checks/packets/setup_messages.h"
 #include "checks/paths/dns_responder.h"
 #include "checks/paths/uncertain_replies.h"
+#include "checks/probes/limits.h"
 #include "checks/testbed/adapt.h"
 #include "network/host_settings.h"
 #include "ovsdb/deadline.h"
@@ -22,6 +23,7 @@ using FrameKind = Frame::Kind;
 
 constexpr int kMostCorrections = 4;
 constexpr int kMostForwardings = 8;
+constexpr int kMostQuestions = 3;
 constexpr std::chrono::microseconds kKnockInterval{50'000};
 
 /// How far the connection has got while this packet is on its way.
@@ -76,11 +78,28 @@ Frame first_frame(const Attempt& attempt, std::uint16_t id) {
       .header = probe.header,
       .size = probe.service.protocol == Protocol::tcp ? 0 : probe.size};
   frame.header.ttl = attempt.ttl;
+  frame.foreign_sequence = probe.answered_syn;
   if (probe.exchange != Exchange::connection) write_setup_message(probe, attempt.hop.source_mac, frame);
   return frame;
 }
 
 }  // namespace
+
+/// An underlay whose MTU is not configured is taken to be Ethernet's, or to fit the largest overlay.
+Hosts::Hosts(Testbed& testbed, const Forwarding& forwarding)
+    : testbed_(testbed), forwarding_(forwarding), network_(forwarding.network()) {
+  const Chassis& nodes = testbed.chassis();
+  int& tunnel = cable_limits_[kUnderlayInterface] =
+      nodes.mtu_of("").value_or(network::kEthernetMtu) - nodes.tunnel_overhead();
+  for (const auto& [label, port] : network_.ports())
+    for (const HostAddress& address : port.addresses)
+      if (!nodes.mtu_of("") && network_.switches().at(port.on).localnets.empty())
+        tunnel = std::max(tunnel, address.mtu.value_or(0));
+  for (const auto& [uuid, each] : network_.physical_switches())
+    for (const Localnet& localnet : each->localnets)
+      if (const std::optional<int> mtu = nodes.mtu_of(localnet.physnet); mtu && !localnet.physnet.empty())
+        cable_limits_[localnet.interface] = *mtu;
+}
 
 Result<> Hosts::take(const std::vector<Claim>& claims) {
   std::vector<Claim> changed;
@@ -89,7 +108,9 @@ Result<> Hosts::take(const std::vector<Claim>& claims) {
   std::set<Ip> moved;
   for (const Claim& claim : changed) moved.insert(claim.ip);
   std::erase_if(neighbours_, [&](const auto& entry) { return moved.contains(std::get<Ip>(entry.first)); });
-  return moved.empty() ? Result<>() : testbed_.forget_neighbours(moved);
+  if (moved.empty()) return {};
+  taken_questions_.clear();
+  return testbed_.forget_neighbours(moved);
 }
 
 bool Hosts::has_address(const Port& port, const Ip& ip) const {
@@ -107,6 +128,10 @@ bool Hosts::has_address(const Port& port, const Ip& ip) const {
 
 Result<> Hosts::play(const std::vector<Attempt*>& attempts, const AfterPacket& after_packet) {
   KILN_TRY(take(attempts.front()->claims));
+  if (std::exchange(moves_, testbed_.moves()) != testbed_.moves()) {
+    neighbours_.clear();
+    taken_questions_.clear();
+  }
   conversations_.clear();
   waiting_.clear();
   router_is_learning_ = false;
@@ -150,7 +175,9 @@ std::size_t Hosts::most_controller_passes() const {
 Result<> Hosts::run_until_quiet() {
   Wire& wire = testbed_.wire();
   const Wire::Receive receive = [this](const std::string& interface, const Frame& frame) {
-    on_frame(interface, frame);
+    if (!fits_cable(interface, frame)) return false;
+    if (interface != kUnderlayInterface) on_frame(interface, frame);
+    return true;
   };
   const auto must_wait = [&] {
     return !wire.has_queued() && held_.empty() && std::ranges::any_of(conversations_, [](const auto& each) {
@@ -169,42 +196,73 @@ Result<> Hosts::run_until_quiet() {
 /// The hosts' answers stay queued meanwhile, because the rejection says nothing about later packets.
 Result<> Hosts::await_controller(const Wire::Receive& receive) {
   const ovsdb::Deadline deadline(std::chrono::minutes(2));
-  const Frame knock{.kind = FrameKind::request,
-                    .source_mac = kControlMac,
-                    .destination_mac = kOutsideMac,
-                    .source = {false, 0xc0000201},
-                    .destination = {false, 0xc0000202},
-                    .protocol = Protocol::tcp,
-                    .source_port = ++knock_port_,
-                    .destination_port = 1};
-  controller_answered_ = false;
-  for (std::chrono::microseconds pause{50}; !controller_answered_;
-       pause = std::min(pause * 2, kKnockInterval)) {
+  Frame knock{.kind = FrameKind::request,
+              .source_mac = kControlMac,
+              .destination_mac = kOutsideMac,
+              .source = {false, 0xc0000201},
+              .destination = {false, 0xc0000202},
+              .protocol = Protocol::tcp,
+              .destination_port = 1};
+  for (std::size_t chassis = 0; chassis < testbed_.running_chassis().size(); ++chassis)
+    knocks_[++knock_port_] = chassis;
+  for (std::chrono::microseconds pause{50}; !knocks_.empty(); pause = std::min(pause * 2, kKnockInterval)) {
     if (deadline.left() == Duration{0})
       return fail(ErrorCode::timed_out, "the sandbox's ovn-controller does not handle packets");
     // The switch drops packets for a controller that is far behind.
     if (pause == kKnockInterval) KILN_TRY(testbed_.check());
-    if (pause == kKnockInterval || pause.count() == 50)
-      KILN_TRY(testbed_.wire().send_now(kControlInterface, knock));
+    for (const auto& [port, chassis] : knocks_) {
+      knock.source_port = port;
+      if (pause == kKnockInterval || pause.count() == 50)
+        KILN_TRY(testbed_.wire().send_now(kControlInterface, chassis, knock));
+    }
     KILN_TRY(testbed_.wire().drain(receive));
-    if (!controller_answered_) std::this_thread::sleep_for(pause);
+    if (!knocks_.empty()) std::this_thread::sleep_for(pause);
   }
   return testbed_.wire().drain(receive);
 }
 
-/// The sandbox has no tunnels, so the MTU of each host stands for the limit of the underlay.
-bool Hosts::exceeds_mtu(const std::string& interface, const Ip& own, int size, Attempt& attempt) const {
+bool Hosts::exceeds_mtu(const std::string& interface, const Ip& own, int size, const Attempt& attempt) const {
   const auto port = network_.ports().find(interface);
   if (attempt.probe->size == 0 || port == network_.ports().end()) return false;
   const Port& host = port->second;
   const std::optional<int> mtu =
       host.address(own).value_or(host.addresses.empty() ? HostAddress{} : host.addresses.front()).mtu;
-  if (!mtu && size > network::kOverlayMtu)
-    end_with(attempt, true,
-             fmt::format(
-                 "nothing gives {} an MTU, so only the underlay decides whether {} bytes fit into a tunnel",
-                 interface, size));
   return mtu && size > *mtu;
+}
+
+/// A packet that is too large for a tunnel is lost on the userspace datapath. With some releases of the
+/// kernel and of OVN, its sender is told instead.
+bool Hosts::fits_cable(const std::string& interface, const Frame& frame) {
+  const auto limit = cable_limits_.find(interface);
+  const auto talk = conversations_.find(frame.id);
+  if (limit == cable_limits_.end() || talk == conversations_.end()) return true;
+  Attempt& attempt = *talk->second.attempt;
+  const Chassis& nodes = testbed_.chassis();
+  const bool is_tunnel = interface == kUnderlayInterface;
+  const int needed = frame.size + nodes.tunnel_overhead();
+  if (is_tunnel && !nodes.mtu_of("") && needed > network::kEthernetMtu)
+    attempt.assumption = fmt::format("it assumes an underlay with an MTU of at least {}", needed);
+  if (frame.size <= limit->second) return true;
+  end_with(
+      attempt, is_tunnel,
+      is_tunnel
+          ? fmt::format("a packet of {} bytes does not fit a tunnel over an underlay of {}, and its sender "
+                        "may not be told; give the switch an `mtu` of at most {}",
+                        frame.size, limit->second + nodes.tunnel_overhead(), limit->second)
+          : fmt::format("a packet of {} bytes exceeds the `mtu` of {} that a node gives the {}", frame.size,
+                        limit->second, interface));
+  return false;
+}
+
+/// The MAC address to which an outside host answers. A chassis may route with an address of its own.
+Mac Hosts::router_behind(const std::string& interface, const Frame& frame) const {
+  if (frame.source_mac < chassis_mac(0) || frame.source_mac >= chassis_mac(kMostChassis))
+    return frame.source_mac;
+  for (const auto& [uuid, each] : network_.physical_switches())
+    for (const Localnet& localnet : each->localnets)
+      if (localnet.interface == interface && localnet.vlan == frame.vlan && !each->routers.empty())
+        return each->routers.front().mac;
+  return frame.source_mac;
 }
 
 void Hosts::send(Packet packet, Conversation& conversation) {
@@ -244,7 +302,7 @@ void Hosts::transmit(const Packet& packet, Conversation& conversation) {
     if (is_forwarded)
       return testbed_.wire().send(hop.interface,
                                   with_link_header(frame, frame.source_mac, frame.destination_mac, hop.vlan));
-    attempt.is_explained = false;
+    attempt.is_explained = attempt.lacks_neighbour = false;
     note(stage_of(frame.kind), loss_of(frame.kind, attempt.receiver));
     return testbed_.wire().send(hop.interface, frame);
   }
@@ -254,7 +312,10 @@ void Hosts::transmit(const Packet& packet, Conversation& conversation) {
          fmt::format("{}{} got no answer to its {} for {}", is_request ? "" : "the request arrived, but ",
                      hop.interface, frame.source.v6 ? "neighbour solicitation" : "ARP request",
                      hop.neighbour.text()));
-    attempt.is_explained = !forwarding_.is_answered(hop.on, hop.neighbour);
+    attempt.is_explained = attempt.lacks_neighbour = !forwarding_.is_answered(hop.on, hop.neighbour);
+    if (attempt.lacks_neighbour && !attempt.is_undecided)
+      attempt.reason += fmt::format("; nothing on switch {} has {}", network_.switches().at(hop.on).label,
+                                    hop.neighbour.text());
   }
   auto& queue = waiting_[neighbour];
   queue.emplace_back(packet, &conversation);
@@ -267,10 +328,10 @@ void Hosts::transmit(const Packet& packet, Conversation& conversation) {
 
 void Hosts::on_frame(const std::string& interface, const Frame& frame) {
   if (interface == kControlInterface) {
-    controller_answered_ =
-        controller_answered_ || (frame.kind == FrameKind::refusal && frame.destination_port == knock_port_);
+    if (frame.kind == FrameKind::refusal) knocks_.erase(frame.destination_port);
     return;
   }
+  if (frame.foreign_sequence) return;
   if (frame.kind == FrameKind::solicitation) return on_solicitation(interface, frame);
   const auto found = network_.ports().find(interface);
   const bool is_for_port =
@@ -304,10 +365,25 @@ void Hosts::on_frame(const std::string& interface, const Frame& frame) {
     on_server_packet(interface, port, frame, conversation);
 }
 
+bool Hosts::take_questions_between_routers() {
+  for (const auto& question : open_questions_) ++taken_questions_[question];
+  return !std::exchange(open_questions_, {}).empty();
+}
+
+void Hosts::on_question_of_router(const Frame& frame) {
+  if (const std::pair question(frame.source_mac, frame.destination);
+      taken_questions_[question] < kMostQuestions)
+    open_questions_.insert(question);
+  // The question does not show which packet has caused it.
+  if (conversations_.size() != 1) return;
+  Conversation& only = conversations_.begin()->second;
+  if (only.request.destination == frame.destination) only.attempt->is_unresolved = true;
+}
+
 void Hosts::on_solicitation(const std::string& interface, const Frame& frame) {
   if (frame.source == frame.destination) return;  // an announcement
-  if (network_.is_router_mac(frame.source_mac) && !network_.physical_owners(frame.destination).empty())
-    router_asked_router_ = true;
+  const bool is_from_router = network_.is_router_mac(router_behind(interface, frame));
+  if (is_from_router && !network_.physical_owners(frame.destination).empty()) on_question_of_router(frame);
   const auto port = network_.ports().find(interface);
   Mac own = kOutsideMac;
   if (port != network_.ports().end() && has_address(port->second, frame.destination)) {
@@ -321,7 +397,7 @@ void Hosts::on_solicitation(const std::string& interface, const Frame& frame) {
         std::ranges::any_of(claims_, is_claimed))
       return;
   }
-  router_is_learning_ = router_is_learning_ || network_.is_router_mac(frame.source_mac);
+  router_is_learning_ = router_is_learning_ || is_from_router;
   testbed_.wire().send(interface, {FrameKind::advertisement, own, frame.source_mac, frame.vlan,
                                    frame.destination, frame.source});
 }
@@ -395,16 +471,12 @@ void Hosts::on_client_packet(const std::string& interface, const Port* port, con
                     fmt::format("a packet of {} bytes exceeds the MTU of {}, and its sender is not told",
                                 frame.size, interface));
   attempt.is_elsewhere = false;
-  if (is_own && frame.kind == FrameKind::request) {
-    std::string doubt = reply_depends_on_hairpin(probe, frame, *port, network_);
-    if (doubt.empty() && testbed_.chassis().several_may_be_up())
-      doubt = reply_depends_on_chassis(probe, frame, *port, forwarding_);
-    if (!doubt.empty()) {
+  if (is_own && frame.kind == FrameKind::request)
+    if (std::string doubt = reply_depends_on_hairpin(probe, frame, *port, network_); !doubt.empty()) {
       attempt.reached = Reached::target;
       attempt.receiver = interface;
       return end_with(attempt, true, std::move(doubt));
     }
-  }
   const Via client{frame.source, frame.source_port};
   if (frame.kind == FrameKind::request) conversation.client = client;
   if (client != conversation.client && !attempt.doubt.empty()) return end_with(attempt, true, attempt.doubt);
@@ -440,15 +512,16 @@ void Hosts::answer(const std::string& interface, const Port* port, const Frame& 
               .header = conversation.request.header,
               .size = conversation.last.frame.size == 0 ? 0 : frame.size,
               .payload = frame.payload.empty() ? "" : empty_dns_answer(frame.payload)};
-  const FirstHop back{interface, frame.vlan, frame.destination_mac, frame.source_mac};
+  const FirstHop back{interface, frame.vlan, frame.destination_mac, router_behind(interface, frame)};
   if (port == nullptr) {
     attempt.is_untranslated = !network_.ports().contains(interface) &&
                               frame.source == conversation.request.source && frame.source.is_private() &&
                               !frame.destination.is_private() &&
-                              network_.needs_route_back(frame.source_mac, frame.source, frame.destination);
+                              network_.needs_route_back(*back.mac, frame.source, frame.destination);
     return send({back, std::move(reply)}, conversation);
   }
-  const std::vector<FirstHop> hops = first_hops({interface, frame.destination}, frame.source, network_);
+  const std::vector<FirstHop> hops =
+      first_hops({interface, frame.destination}, frame.source, network_, attempt.probe->uses_gateways);
   if (hops.empty()) {
     attempt.reached = Reached::target;
     return end_with(attempt, false,

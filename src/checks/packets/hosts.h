@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -31,11 +32,13 @@ struct Attempt : Sent {
   std::string reason = {};
   std::string answer = {};
   bool is_undecided = false;
-  std::string doubt = {};  ///< why the attempt is undecided if it succeeds
+  std::string doubt = {};       ///< why the attempt is undecided if it succeeds
+  std::string assumption = {};  ///< see Outcome::assumptions
   /// It failed, and something besides the loss shows why: a refusal, or its arrival at another host.
   bool is_explained = false;
   bool is_elsewhere = false;  ///< the request reached another host than the target
   bool is_untranslated = false;
+  bool is_unresolved = false;       ///< a router asked a link for the request's own destination
   std::string other_receiver = {};  ///< with `is_elsewhere`
 
   bool succeeded() const { return reached == Reached::source_again; }
@@ -49,8 +52,7 @@ class Hosts {
   /// Is called when nothing more can happen to a packet, before the next one is sent.
   using AfterPacket = std::function<Result<>(const Frame& sent)>;
 
-  Hosts(Testbed& testbed, const Forwarding& forwarding)
-      : testbed_(testbed), forwarding_(forwarding), network_(forwarding.network()) {}
+  Hosts(Testbed& testbed, const Forwarding& forwarding);
 
   /// Runs attempts that have the same claims at the same time.
   Result<> play(const std::vector<Attempt*>& attempts, const AfterPacket& after_packet = {});
@@ -59,9 +61,9 @@ class Hosts {
   /// True if a router was told a neighbour's address in the last play(). It loses or delays packets then.
   bool router_was_learning() const { return router_is_learning_; }
   /// True if one router has asked for the address of another since that was last taken. No host sees the
-  /// answer.
-  bool has_questions_between_routers() const { return router_asked_router_; }
-  bool take_questions_between_routers() { return std::exchange(router_asked_router_, false); }
+  /// answer. A question that a router has kept asking for several repeats no longer counts.
+  bool has_questions_between_routers() const { return !open_questions_.empty(); }
+  bool take_questions_between_routers();
 
  private:
   struct Packet {
@@ -85,9 +87,12 @@ class Hosts {
   Result<> await_controller(const Wire::Receive& receive);
   void send(Packet packet, Conversation& conversation);
   void transmit(const Packet& packet, Conversation& conversation);
-  bool exceeds_mtu(const std::string& interface, const Ip& own, int size, Attempt& attempt) const;
+  bool exceeds_mtu(const std::string& interface, const Ip& own, int size, const Attempt& attempt) const;
 
+  bool fits_cable(const std::string& interface, const Frame& frame);
+  Mac router_behind(const std::string& interface, const Frame& frame) const;
   void on_frame(const std::string& interface, const Frame& frame);
+  void on_question_of_router(const Frame& frame);
   void on_solicitation(const std::string& interface, const Frame& frame);
   void on_advertisement(const std::string& interface, const Frame& frame);
   bool forward(const Frame& frame, Conversation& conversation);
@@ -109,9 +114,12 @@ class Hosts {
   bool is_stepwise_ = false;
   std::vector<Conversation*> held_;  ///< whose `last` waits for AfterPacket
   bool router_is_learning_ = false;
-  bool router_asked_router_ = false;
-  bool controller_answered_ = false;
-  std::uint16_t knock_port_ = 0;  ///< of the latest packet that ovn-controller must reject
+  std::set<std::pair<Mac, Ip>> open_questions_;        ///< who has asked for what
+  std::map<std::pair<Mac, Ip>, int> taken_questions_;  ///< how often, since the routers last forgot anything
+  std::map<std::string, int> cable_limits_;            ///< the largest IP packet, by interface
+  int moves_ = 0;                                      ///< see Testbed::moves()
+  std::uint16_t knock_port_ = 0;       ///< of the latest packet that ovn-controller must reject
+  std::map<int, std::size_t> knocks_;  ///< the chassis that have not done that yet, by that port
 };
 
 }  // namespace kiln::checks

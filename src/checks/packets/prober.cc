@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cmath>
 #include <cstddef>
+#include <deque>
 #include <functional>
 #include <map>
 #include <optional>
@@ -18,6 +19,7 @@
 
 #include "base/error.h"
 #include "base/text.h"
+#include "catalog/catalog.h"
 #include "checks/packets/rounds.h"
 #include "checks/paths/dns_responder.h"
 #include "checks/paths/first_hop.h"
@@ -88,13 +90,6 @@ std::vector<std::vector<Claim>> assignments_of(const Probe& probe, std::set<std:
   return assignments;
 }
 
-std::string gateway_balancer_text(const network::Row& balancer, const Network& network) {
-  return fmt::format(
-      "the result depends on the source's node: a router applies {} only on its gateway; attach it to the "
-      "source's switch too, with `router`, `peers` or `load-balancers`",
-      network.title_of(balancer));
-}
-
 Outcome outcome_of(const Attempt& attempt, Verdict verdict) {
   const Sent& sent = attempt;
   return {sent, verdict, attempt.reason, attempt.is_untranslated, attempt.answer};
@@ -144,6 +139,23 @@ bool Prober::is_open(const Course& course) const {
   return course.is_cut_short || std::ranges::any_of(course.open, is_bound);
 }
 
+/// The sandbox's load balancers have neither health checks nor session affinity.
+void Prober::note_balancers(const Course& course, Way& way, Trial& trial) const {
+  for (const network::Row* const row : course.rows) {
+    if (row->kind != &catalog::load_balancer() || !way.is_open) continue;
+    for (const Arrival& arrival : course.open)
+      if (!row->column("health_check").empty() && arrival.port != nullptr && testbed_.can_plug(*arrival.port))
+        trial.backends.insert(arrival);
+    if (row->option("affinity_timeout").empty()) continue;
+    const std::string affinity = "the session affinity of " + network_.title_of(*row);
+    trial.assumptions.insert(affinity + " was not tested");
+    if (!way.doubt.empty() || !testbed_.chassis().uses_userspace().value_or(false)) continue;
+    way.doubt = "on the userspace datapath, " + affinity +
+                " loses the first connection of each client; use `selection-fields` instead";
+    way.doubts_denial = false;
+  }
+}
+
 /// Returns the outcome if no packet is needed for it. Otherwise it adds the ports to plug to `labels`.
 std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labels) {
   const Probe& probe = *trial.probe;
@@ -171,10 +183,7 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
       way.doubt = fmt::format(
           "without other source ports, kiln cannot reach all {} combinations of backends and paths",
           way.choices);
-    if (course.gateway_balancer != nullptr && way.doubt.empty() && testbed_.chassis().several_may_be_up()) {
-      way.doubt = gateway_balancer_text(*course.gateway_balancer, network_);
-      way.doubts_denial = course.is_open_from_other_nodes;
-    }
+    note_balancers(course, way, trial);
     if (network_.ports().contains(course.hop.interface)) labels.insert(course.hop.interface);
     for (const Port* const host : course.hosts) labels.insert(host->label);
     shared.insert(course.shared.begin(), course.shared.end());
@@ -211,6 +220,7 @@ void Prober::add_attempts(Trial& trial) const {
       std::size_t sent = 0;
       std::set<std::string> receivers;
       bool has_arrived = false;
+      bool is_unresolved = may_spare && way.has_one_balancer;
       bool may_stop = may_spare;
       for (const Attempt& attempt : trial.attempts) {
         if (attempt.first_hop != number || attempt.claims != claims) continue;
@@ -218,6 +228,7 @@ void Prober::add_attempts(Trial& trial) const {
         // NAT may give its repeat another port, and so another backend.
         if (attempt.reached >= Reached::target && !attempt.succeeded()) may_stop = false;
         has_arrived = has_arrived || attempt.reached >= Reached::target;
+        is_unresolved = is_unresolved && attempt.is_unresolved && attempt.reached < Reached::target;
         if (attempt.reached >= Reached::target)
           receivers.insert(attempt.receiver);
         else if (attempt.is_elsewhere)
@@ -226,6 +237,8 @@ void Prober::add_attempts(Trial& trial) const {
       // Each choice has been tried once as many hosts have received the request.
       if (sent > 0 && ((!way.is_open && !has_arrived) || (may_stop && receivers.size() == way.choices)))
         continue;
+      // A request that does not get to its load balancer has no choice.
+      if (sent > 0 && is_unresolved) continue;
       const std::size_t choices = std::min(way.choices, kMostChoices);
       std::size_t wanted = std::clamp(sent + 1 + (sent / 4), choices, attempts_to_cover(choices));
       if (sent == 0 && !way.is_open) wanted = 1;
@@ -266,6 +279,8 @@ Result<> Prober::decide(std::span<Trial> trials, const std::function<void(std::s
 /// may need a repeat of its own, so one that follows a new MAC binding does not count towards the limit.
 Result<> Prober::repeat_lost(std::span<Trial> trials) {
   bool was_learning = false;
+  bool is_split = false;
+  std::set<Attempt*> on_split_paths;
   for (int repeat = 0, limit = kMostRepeats; repeat < limit; ++repeat) {
     std::vector<Attempt*> lost;
     for (Trial& trial : trials)
@@ -283,11 +298,52 @@ Result<> Prober::repeat_lost(std::span<Trial> trials) {
     const bool has_learned = std::exchange(was_learning, has_asked || has_new_neighbours);
     if (repeat > 0 && !is_too_long && !was_learning && !has_learned) break;
     if (has_new_neighbours) ++limit;
-    if (is_too_long) KILN_TRY(testbed_.split_paths(true));
+    is_split = is_split || is_too_long;
+    if (is_split) on_split_paths.insert(lost.begin(), lost.end());
+    KILN_TRY(testbed_.split_paths(is_split));
     KILN_TRY(testbed_.forget_flows());
     KILN_TRY(send(lost));
   }
-  return testbed_.split_paths(false);
+  KILN_TRY(testbed_.split_paths(false));
+  return judge_long_paths(on_split_paths);
+}
+
+/// Finds the attempts that work only on split paths. Nodes with the userspace datapath would lose them.
+Result<> Prober::judge_long_paths(const std::set<Attempt*>& attempts) {
+  constexpr const char* kLoss =
+      "its packets need more passes through connection tracking than the userspace datapath allows on one "
+      "node";
+  const std::optional<bool> uses_userspace = testbed_.chassis().uses_userspace();
+  std::deque<Attempt> copies;
+  std::vector<Attempt*> originals;
+  std::vector<Attempt*> again;
+  for (Attempt* const attempt : attempts)
+    if (attempt->succeeded() && uses_userspace.value_or(true)) {
+      originals.push_back(attempt);
+      again.emplace_back(&copies.emplace_back(*attempt))->arrivals = nullptr;
+    }
+  if (again.empty()) return {};
+  KILN_TRY(send(again));
+  KILN_TRY_ASSIGN(const bool is_too_long, testbed_.hit_recirculation_limit());
+  for (std::size_t at = 0; is_too_long && at < again.size(); ++at) {
+    if (again[at]->succeeded()) continue;
+    originals[at]->assumption = std::string("it assumes the kernel datapath, because ") + kLoss;
+    if (!uses_userspace) continue;
+    originals[at]->is_undecided = true;
+    originals[at]->reason = kLoss;
+  }
+  return testbed_.forget_flows();
+}
+
+void Prober::judge_backends(const Trial& trial, Outcome& outcome) const {
+  for (const Arrival& backend : trial.backends)
+    if (std::string why = monitors_.why_offline(backend);
+        !why.empty() && outcome.verdict == Verdict::allow &&
+        std::ranges::count(trial.attempts, backend.port->label, &Attempt::receiver) > 0) {
+      outcome.verdict = Verdict::partial;
+      outcome.reason = std::move(why);
+      outcome.path.emplace();
+    }
 }
 
 Outcome Prober::combine(const Trial& trial) {
@@ -381,6 +437,9 @@ Result<std::vector<Outcome>> Prober::run(const std::vector<Probe>& probes,
   KILN_TRY(testbed_.skip_dns_lookups(false));
   KILN_TRY(testbed_.plug(labels));
   KILN_TRY(testbed_.use_exact_flows(false));
+  std::set<Arrival> backends;
+  for (const Trial& trial : trials) backends.insert(trial.backends.begin(), trial.backends.end());
+  KILN_TRY(monitors_.examine(backends));
   on_progress(0);
   for (std::size_t first = 0; first < trials.size(); first += kProbesAtOnce) {
     const std::span<Trial> some =
@@ -390,6 +449,7 @@ Result<std::vector<Outcome>> Prober::run(const std::vector<Probe>& probes,
     for (Trial& trial : some) {
       Outcome& outcome = outcomes[trial.position] = combine(trial);
       if (outcome.verdict != Verdict::allow) outcome.reason += backend_hint(*trial.probe, network_);
+      judge_backends(trial, outcome);
       list_attempts(trial, outcome);
       trial = {};
     }
@@ -399,7 +459,10 @@ Result<std::vector<Outcome>> Prober::run(const std::vector<Probe>& probes,
 
 void Prober::list_attempts(const Trial& trial, Outcome& outcome) {
   std::set<std::tuple<std::size_t, std::vector<Claim>, Reached, std::string>> seen;
+  outcome.assumptions = trial.assumptions;
   for (const Attempt& attempt : trial.attempts) {
+    if (outcome.verdict == Verdict::allow && !attempt.assumption.empty())
+      outcome.assumptions.insert(attempt.assumption);
     if (outcome.verdict == Verdict::allow && !attempt.succeeded()) continue;
     const Way& way = trial.ways[attempt.first_hop];
     const bool is_new =

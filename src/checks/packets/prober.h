@@ -11,6 +11,7 @@
 
 #include "base/error.h"
 #include "checks/packets/hosts.h"
+#include "checks/packets/monitors.h"
 #include "checks/paths/forwarding.h"
 #include "checks/probes/columns.h"
 #include "checks/probes/probe.h"
@@ -51,15 +52,20 @@ class Prober {
     std::vector<std::vector<Claim>> claims = {};  ///< each assignment of the shared addresses on its ways
     std::optional<Claim> unassigned = {};
     std::vector<Attempt> attempts = {};
-    bool teaches = false;  ///< it is the first for one of Course::physical_neighbours
+    bool teaches = false;             ///< it is the first for one of Course::physical_neighbours
+    std::set<Arrival> backends = {};  ///< of load balancers with health checks
+    std::set<std::string> assumptions = {};
   };
 
   std::optional<Outcome> outcome_without_packets(const Probe& probe) const;
   std::optional<Outcome> prepare(Trial& trial, std::set<std::string>& labels);
+  void note_balancers(const Course& course, Way& way, Trial& trial) const;
   bool is_open(const Course& course) const;
   void add_attempts(Trial& trial) const;
   Result<> decide(std::span<Trial> trials, const std::function<void(std::size_t)>& on_progress);
   Result<> repeat_lost(std::span<Trial> trials);
+  Result<> judge_long_paths(const std::set<Attempt*>& attempts);
+  void judge_backends(const Trial& trial, Outcome& outcome) const;
   static Outcome combine(const Trial& trial);
   static void list_attempts(const Trial& trial, Outcome& outcome);
 
@@ -70,6 +76,7 @@ class Prober {
   const Forwarding& forwarding_;
   const Network& network_;
   Hosts hosts_;
+  Monitors monitors_{testbed_, hosts_, forwarding_};
   const UnsupportedSettings& unsupported_;
   std::vector<int> source_ports_;
   std::set<std::pair<Uuid, Ip>> resolved_;  ///< Course::physical_neighbours of all probes so far

@@ -11,13 +11,16 @@ namespace kiln::checks {
 namespace {
 
 constexpr std::uint32_t kDhcpCookie = 0x63825363;
+constexpr Number kDhcpOffer = 2, kDhcpAck = 5;
 constexpr int kDnsA = 1, kDnsAaaa = 28;
 
-/// RFC 2131. It asks for the mask, the routers, the resolvers, the MTU and the classless routes.
-std::string dhcp_discover(Mac mac, std::uint16_t id) {
-  return to_bytes(0x01010600, 4) + to_bytes(id, 4) + std::string(20, '\0') + to_bytes(mac, 6) +
-         std::string(202, '\0') + to_bytes(kDhcpCookie, 4) + to_bytes(0x350101, 3) +
-         to_bytes(0x37050103061a79, 7) + to_bytes(0xff, 1);
+/// RFC 2131. It asks for the mask, the routers, the resolvers, the MTU and the classless routes. It is a
+/// DHCPDISCOVER, or with the address of a lease a DHCPREQUEST.
+std::string dhcp_request(Mac mac, std::uint16_t id, const Ip& leased) {
+  return to_bytes(0x01010600, 4) + to_bytes(id, 4) + to_bytes(0, 4) + to_bytes(leased.value, 4) +
+         std::string(12, '\0') + to_bytes(mac, 6) + std::string(202, '\0') + to_bytes(kDhcpCookie, 4) +
+         to_bytes(leased == Ip{} ? 0x350101 : 0x350103, 3) + to_bytes(0x37050103061a79, 7) +
+         to_bytes(0xff, 1);
 }
 
 /// RFC 8415: a client id from the MAC address, and one association for an address.
@@ -43,7 +46,7 @@ std::optional<Ip> default_gateway_in(std::string_view classless_routes) {
   return std::nullopt;
 }
 
-std::optional<Offer> read_dhcp_offer(network::FieldReader& in) {
+std::optional<Offer> read_dhcp_offer(network::FieldReader& in, Number type) {
   in.take(16);
   Offer offer{.address = in.ip(false)};
   in.take(216);
@@ -51,7 +54,7 @@ std::optional<Offer> read_dhcp_offer(network::FieldReader& in) {
   std::map<std::uint32_t, std::string_view> options;
   for (std::uint32_t code = in.number(1); code != 255 && in.whole(); code = in.number(1))
     if (code != 0) options[code] = in.take(in.number(1));
-  if (from_bytes(options[53]) != 2) return std::nullopt;
+  if (from_bytes(options[53]) != type) return std::nullopt;
   if (options[3].size() >= 4) offer.gateway = network::FieldReader(options[3]).ip(false);
   // Classless routes replace the routers (RFC 3442).
   if (!options[121].empty()) offer.gateway = default_gateway_in(options[121]);
@@ -103,26 +106,26 @@ void skip_dns_name(network::FieldReader& in) {
 }  // namespace
 
 void write_setup_message(const Probe& probe, Mac mac, Frame& frame) {
-  if (probe.is_unicast()) {
+  if (!probe.name.empty()) {
     frame.payload = dns_query(probe.name, probe.exchange == Exchange::dns_a ? kDnsA : kDnsAaaa, frame.id);
     return;
   }
-  frame.source = probe.to.ip.v6 ? link_local_of(mac) : Ip{};
+  if (probe.exchange != Exchange::dhcp_renewal) frame.source = probe.to.ip.v6 ? link_local_of(mac) : Ip{};
   if (probe.exchange == Exchange::router_solicitation) {
     frame.header.ttl = 255;
     frame.payload = to_bytes(0x0101, 6) + to_bytes(mac, 6);
     return;
   }
-  frame.source_port = probe.exchange == Exchange::dhcp ? 68 : 546;
-  frame.payload =
-      probe.exchange == Exchange::dhcp ? dhcp_discover(mac, frame.id) : dhcpv6_solicit(mac, frame.id);
+  frame.source_port = probe.to.ip.v6 ? 546 : 68;
+  frame.payload = probe.to.ip.v6 ? dhcpv6_solicit(mac, frame.id) : dhcp_request(mac, frame.id, frame.source);
 }
 
 std::optional<Offer> read_offer(Exchange exchange, std::string_view payload) {
   network::FieldReader in(payload);
-  const std::optional<Offer> offer = exchange == Exchange::dhcp     ? read_dhcp_offer(in)
-                                     : exchange == Exchange::dhcpv6 ? read_dhcpv6_advertisement(in)
-                                                                    : read_router_advertisement(in);
+  const std::optional<Offer> offer = exchange == Exchange::dhcp           ? read_dhcp_offer(in, kDhcpOffer)
+                                     : exchange == Exchange::dhcp_renewal ? read_dhcp_offer(in, kDhcpAck)
+                                     : exchange == Exchange::dhcpv6       ? read_dhcpv6_advertisement(in)
+                                                                          : read_router_advertisement(in);
   return in.whole() ? offer : std::nullopt;
 }
 

@@ -3,6 +3,7 @@
 #include "checks/paths/forwarding.h"
 #include "checks/paths/network.h"
 #include "checks/paths/rules.h"
+#include "checks/placement/anywhere.h"
 #include "checks/probes/columns.h"
 #include "checks/probes/overlaps.h"
 #include "checks/probes/variants.h"
@@ -23,6 +24,7 @@ struct Analysis {
   Variants variants{forwarding};
   Overlaps overlaps{forwarding};
   UnsupportedSettings unsupported{forwarding};
+  Anywhere anywhere{forwarding};
 };
 
 }  // namespace kiln::checks

@@ -6,15 +6,11 @@
 #include "catalog/catalog.h"
 
 namespace kiln::checks {
-namespace {
 
-/// True for the releases that take any packet from port 53 for an answer (CVE-2025-0650).
 bool exempts_every_port(const std::string& version) {
   const auto is_from = [&](const char* first) { return version_numbers(version) >= version_numbers(first); };
   return !(is_from("24.09.2") || (is_from("24.03.5") && !is_from("24.09")));
 }
-
-}  // namespace
 
 bool has_dns_records(const Uuid& datapath, const Network& network) {
   const network::Row* const on = network.model().find(catalog::logical_switch(), datapath);
@@ -44,19 +40,15 @@ std::size_t most_dns_lookups(const Probe& probe, const FirstHop& hop, const Forw
   return lookups;
 }
 
-std::string dns_exemption(const Probe& probe, bool covers_dns_port, const std::string& ovn_version,
-                          const Network& network) {
-  const auto target = network.ports().find(probe.to.port);
-  if (probe.service.protocol != Protocol::udp || target == network.ports().end()) return "";
-  if (!has_dns_records(target->second.on, network)) return "";
+std::string dns_exemption(const std::string& ovn_version) {
   if (exempts_every_port(ovn_version))
     return "OVN " + ovn_version +
-           " lets all UDP from source port 53 pass the ingress rules of a switch with DNS records "
-           "(CVE-2025-0650); upgrade OVN, or set dns = false";
-  return covers_dns_port
-             ? "OVN can let UDP from port 53 to port 53 pass the ingress rules of a switch with DNS "
-               "records; dns = false prevents that"
-             : "";
+           " lets all UDP from port 53 pass the ingress rules of a switch with DNS records (CVE-2025-0650); "
+           "use "
+           "OVN 24.03.5, 24.09.2 or later, or set dns = false on the switch";
+  return "OVN lets UDP from port 53 to port 53 pass the `to-lport` ACLs of a switch with DNS records; drop "
+         "it in a "
+         "`from-lport` ACL, as security groups do, or set dns = false on the switch";
 }
 
 }  // namespace kiln::checks

@@ -24,8 +24,10 @@ bool may_pass_as_dns_answer(const Probe& probe);
 /// records does its own, also for a datagram that comes from a router.
 std::size_t most_dns_lookups(const Probe& probe, const FirstHop& hop, const Forwarding& forwarding);
 
-/// Says which datagrams pass the ACLs of the probe's target although it was denied, or returns "".
-std::string dns_exemption(const Probe& probe, bool covers_dns_port, const std::string& ovn_version,
-                          const Network& network);
+/// True for the releases that take a datagram from port 53 to any port for an answer (CVE-2025-0650).
+bool exempts_every_port(const std::string& ovn_version);
+
+/// Why a datagram from port 53 has passed the ACLs that drop others, and how to prevent that.
+std::string dns_exemption(const std::string& ovn_version);
 
 }  // namespace kiln::checks

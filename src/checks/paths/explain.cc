@@ -102,24 +102,17 @@ std::vector<const std::string*> next_flows(const std::string& flow, const std::v
   return next;
 }
 
-/// The flows in which a packet enters the switch: from its sender, and then from a physical router.
-std::vector<const std::string*> first_flows(const Frame& sent, bool is_unresolved,
-                                            const std::vector<std::string>& flows) {
-  std::vector<const std::string*> first;
-  const auto is_from_outside = [](const std::string* flow) {
-    return flow->contains("eth(src=" + mac_text(kOutsideMac));
-  };
-  for (const std::string& flow : flows) {
-    if (!flow.contains("recirc_id(0),") || !loop_tag_of(flow).empty() ||
-        is_neighbour_flow(flow) != is_unresolved)
-      continue;
-    const std::string source = sent.source.text() + ',';
-    if (flow.contains("(src=" + source) || flow.contains("(sip=" + source) ||
-        (!is_unresolved && is_from_outside(&flow)))
-      first.push_back(&flow);
-  }
-  std::ranges::stable_sort(first, {}, is_from_outside);
-  return first;
+/// True for a flow in which this packet enters a switch: from its sender, a physical router or another
+/// chassis.
+bool is_of_packet(const std::string& key, bool has_crossed, const Frame& sent, bool is_unresolved) {
+  if (is_neighbour_flow(key) != is_unresolved) return false;
+  const std::string source = sent.source.text() + ',';
+  if (key.contains("(src=" + source) || key.contains("(sip=" + source)) return true;
+  // A chassis also announces its ports to the others.
+  if (has_crossed)
+    return is_unresolved ? key.contains(sent.source.text())
+                         : key.contains(sent.source.v6 ? ",ipv6(" : ",ipv4(");
+  return !is_unresolved && key.contains("eth(src=" + mac_text(kOutsideMac));
 }
 
 /// What a row does, and whether that ends the packet.
@@ -250,7 +243,6 @@ Result<> Explainer::prepare() {
   for (const char* const table : {"ACL", "Logical_Router_Policy", "Logical_Router_Static_Route", "NAT",
                                   "Load_Balancer", "Logical_Router_Port"})
     for (const auto& [uuid, row] : testbed_.network().table(table)) rows_[uuid_prefix(uuid)] = {table, uuid};
-  KILN_TRY(testbed_.shorten_traces());
   prepared_ = true;
   return {};
 }
@@ -318,18 +310,33 @@ PortChoice Explainer::router_port(const std::string& name) {
   return {{&router_ports_.try_emplace(name, port).first->second}};
 }
 
-Result<> Explainer::follow(const std::string& first_flow, const std::vector<std::string>& flows,
-                           const End& sender, const End& receiver, AclHit seen, std::vector<Hop>& hops,
-                           std::vector<AclHit>& hits) {
-  std::vector<const std::string*> chain{&first_flow};
-  const RowId* datapath = nullptr;
+Result<> Explainer::note_entries(std::size_t chassis, bool has_crossed) {
+  KILN_TRY_ASSIGN(const std::vector<std::string> flows, dump_flows(chassis));
+  for (const std::string& flow : flows) {
+    const auto is_same = [&](const Entry& entry) {
+      return entry.chassis == chassis && entry.key == key_of_flow(flow);
+    };
+    if (flow.contains("recirc_id(0),") && loop_tag_of(flow).empty() && !flow.contains("actions:tnl_pop") &&
+        std::ranges::none_of(entries_, is_same))
+      entries_.push_back({chassis, key_of_flow(flow), has_crossed});
+  }
+  return {};
+}
+
+Result<> Explainer::follow(const Entry& entry, const End& sender, const End& receiver, Position& position,
+                           std::vector<Hop>& hops, std::vector<AclHit>& hits) {
+  KILN_TRY_ASSIGN(const std::vector<std::string> flows, dump_flows(entry.chassis));
+  std::vector<const std::string*> chain;
+  for (const std::string& flow : flows)
+    if (key_of_flow(flow) == entry.key) chain.push_back(&flow);
+  sandbox::Control& vswitchd = testbed_.running_chassis()[entry.chassis]->vswitchd();
+  auto& [seen, datapath] = position;
   PortChoice routed_to{{}, true};
   for (std::size_t at = 0; at < chain.size(); ++at) {
     const std::string& flow = *chain[at];
     for (const std::string* const next : next_flows(flow, flows))
       if (std::ranges::find(chain, next) == chain.end()) chain.push_back(next);
-    KILN_TRY_ASSIGN(const std::string trace,
-                    testbed_.vswitchd().call("ofproto/trace", trace_arguments(flow)));
+    KILN_TRY_ASSIGN(const std::string trace, vswitchd.call("ofproto/trace", trace_arguments(flow)));
     // The next flow of the chain has the real result of connection tracking.
     for (const std::string& line :
          split(std::string_view(trace).substr(0, trace.find("\nFinal flow:")), '\n')) {
@@ -366,8 +373,9 @@ Result<> Explainer::follow(const std::string& first_flow, const std::vector<std:
   return {};
 }
 
-Result<std::vector<std::string>> Explainer::dump_flows() {
-  KILN_TRY_ASSIGN(const std::string dump, testbed_.vswitchd().call("dpctl/dump-flows"));
+Result<std::vector<std::string>> Explainer::dump_flows(std::size_t chassis) {
+  KILN_TRY_ASSIGN(const std::string dump,
+                  testbed_.running_chassis()[chassis]->vswitchd().call("dpctl/dump-flows"));
   std::vector<std::string> flows = split(dump, '\n');
   std::erase_if(flows, [](const std::string& flow) {
     return !flow.contains("actions:") || flow.contains(mac_text(kControlMac));
@@ -385,7 +393,9 @@ Result<std::vector<AclHit>> Explainer::applied_acls(const Probe& probe, Outcome&
   std::vector<AclHit> hits;
   if (outcome.reached == Reached::nothing) return hits;
   if (!prepared_) KILN_TRY(prepare());
+  KILN_TRY(testbed_.shorten_traces());
   const auto trace_packet = [&](const Frame& sent) -> Result<> {
+    const std::vector<Entry> entries = std::exchange(entries_, {});
     const bool is_request = sent.is_from_client();
     if (sent.kind == Frame::Kind::request) path = {};
     if (sent.kind == Frame::Kind::request) hits.clear();
@@ -393,9 +403,8 @@ Result<std::vector<AclHit>> Explainer::applied_acls(const Probe& probe, Outcome&
     const bool is_later = sent.kind != Frame::Kind::request && sent.kind != Frame::Kind::reply;
     const bool is_shown =
         !is_later || (outcome.reached >= Reached::data && outcome.reached != Reached::source_again);
-    if (!is_shown && !forwarding_.rules().tells_segments_apart()) return {};
+    if (!is_shown && !forwarding_.rules().tells_segments_apart()) return testbed_.purge_flows();
     const bool is_unresolved = outcome.reached == (is_request ? Reached::source : Reached::target);
-    KILN_TRY_ASSIGN(const std::vector<std::string> flows, dump_flows());
     AclHit seen{{},
                 {},
                 is_request,
@@ -406,22 +415,31 @@ Result<std::vector<AclHit>> Explainer::applied_acls(const Probe& probe, Outcome&
           sent.kind == Frame::Kind::acknowledgement ? Number{kTcpAck} : Number{kTcpAck | kTcpPush}};
     std::vector<Hop> hops;
     std::vector<AclHit> ignored;
-    for (const std::string* const flow : first_flows(sent, is_unresolved, flows))
-      if (std::ranges::none_of(hops, &Hop::drops))
-        KILN_TRY(follow(*flow, flows, is_request ? probe.from : probe.to, is_request ? probe.to : probe.from,
-                        seen, hops, is_unresolved ? ignored : hits));
+    Position position{seen};
+    for (const Entry& entry : entries) {
+      if (!is_of_packet(entry.key, entry.has_crossed, sent, is_unresolved) ||
+          (is_unresolved && outcome.lacks_neighbour) || std::ranges::any_of(hops, &Hop::drops))
+        continue;
+      if (!entry.has_crossed) position = {seen};
+      KILN_TRY(follow(entry, is_request ? probe.from : probe.to, is_request ? probe.to : probe.from, position,
+                      hops, is_unresolved ? ignored : hits));
+    }
     if (is_shown) (is_request ? path.request : path.reply) = std::move(hops);
-    KILN_TRY(testbed_.vswitchd().call("revalidator/purge"));
-    return {};
+    return testbed_.purge_flows();
   };
-  KILN_TRY_ASSIGN(const Reached again, prober_.replay(probe, outcome, trace_packet));
+  entries_.clear();
+  testbed_.wire().watch(
+      [this](std::size_t chassis, bool has_crossed) { return note_entries(chassis, has_crossed); });
+  const Result<Reached> replayed = prober_.replay(probe, outcome, trace_packet);
+  testbed_.wire().watch({});
+  KILN_TRY_ASSIGN(const Reached again, replayed);
   // An undecided probe keeps its reason, which may be why the results differ: NAT picks ports at random.
   if (outcome.verdict != Verdict::unknown &&
       (again == Reached::source_again) != (outcome.reached == Reached::source_again)) {
     outcome.verdict = Verdict::unknown;
     outcome.reason = "the same packets gave different results";
   }
-  path.decided_by = deciding_hop(path, again);
+  if (!outcome.lacks_neighbour) path.decided_by = deciding_hop(path, again);
   return hits;
 }
 

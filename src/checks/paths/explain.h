@@ -40,11 +40,23 @@ class Explainer {
   };
   using RowId = std::pair<std::string, Uuid>;  ///< a table and a row
 
+  /// A flow in which a packet enters the datapath of a chassis.
+  struct Entry {
+    std::size_t chassis = 0;
+    std::string key;
+    bool has_crossed = false;  ///< it comes from another chassis
+  };
+  /// A packet on its way.
+  struct Position {
+    AclHit seen;  ///< a copy is added to the hits for each ACL
+    const RowId* datapath = nullptr;
+  };
+
   Result<> prepare();
-  /// `seen` starts as the packet that was sent. A copy is added to `hits` for each ACL.
-  Result<> follow(const std::string& first_flow, const std::vector<std::string>& flows, const End& sender,
-                  const End& receiver, AclHit seen, std::vector<Hop>& hops, std::vector<AclHit>& hits);
-  Result<std::vector<std::string>> dump_flows();
+  Result<> note_entries(std::size_t chassis, bool has_crossed);
+  Result<> follow(const Entry& entry, const End& sender, const End& receiver, Position& position,
+                  std::vector<Hop>& hops, std::vector<AclHit>& hits);
+  Result<std::vector<std::string>> dump_flows(std::size_t chassis);
   Result<const LogicalFlow*> logical_flow(std::uint32_t cookie);
   PortChoice port_of_route(std::string_view actions);
   PortChoice port_of_admission(const LogicalFlow& flow);
@@ -56,6 +68,7 @@ class Explainer {
   Prober& prober_;
   const Forwarding& forwarding_;
   bool prepared_ = false;
+  std::vector<Entry> entries_;    ///< of the present packet, in its order
   std::vector<Uuid> flow_uuids_;  ///< sorted
   std::map<std::uint32_t, LogicalFlow> flows_;
   std::map<std::string, Port> router_ports_;  ///< that an AclHit refers to; each has only its name

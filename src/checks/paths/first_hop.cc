@@ -97,16 +97,42 @@ FirstHop hop_from_outside(const Localnet& localnet, const Ip& destination, const
           destination,        localnet.port.on};
 }
 
-std::vector<FirstHop> first_hops(const End& source, const Ip& destination, const Network& network) {
+const RouterLink* only_gateway(const End& host, const Network& network) {
+  const Port& port = network.ports().at(host.port);
+  const Switch& on = network.switches().at(port.on);
+  const HostAddress address = port.address(host.ip).value_or(HostAddress{});
+  const auto is_of_family = [&](const HostAddress& one) { return one.ip.v6 == host.ip.v6; };
+  if (on.routers.size() != 1 || !on.localnets.empty() || !address.subnet || host.ip.is_link_local() ||
+      port.unused_gateway || std::ranges::count_if(port.addresses, is_of_family) != 1)
+    return nullptr;
+  const RouterLink& link = on.routers.front();
+  const auto is_default = [&](const HostRoute& route) {
+    return route.prefix.length == 0 && route.gateway &&
+           (link.port.is_assigned(*route.gateway) || route.gateway == link_local_of(link.mac));
+  };
+  const auto is_usual = [&](const HostRoute& route) {
+    return is_default(route) || route == HostRoute{*address.subnet};
+  };
+  const auto is_in_subnet = [&](const Prefix& own) { return address.subnet->contains(own.address); };
+  const bool has_route = address.routes ? std::ranges::any_of(*address.routes, is_default) &&
+                                              std::ranges::all_of(*address.routes, is_usual)
+                                        : std::ranges::any_of(link.networks, is_in_subnet);
+  return has_route ? &link : nullptr;
+}
+
+std::vector<FirstHop> first_hops(const End& source, const Ip& destination, const Network& network,
+                                 bool uses_gateway) {
   if (source.port.empty()) return hops_from_outside(source.ip, destination, network);
   const Port& port = network.ports().at(source.port);
-  const std::optional<HostAddress> address = port.address(source.ip);
+  std::optional<HostAddress> address = port.address(source.ip);
+  if (address && uses_gateway && port.unused_gateway && !source.ip.v6)
+    address->routes = {{network::default_route_by(*port.unused_gateway)}};
   return address ? hops_of_port(port, *address, destination, network) : std::vector<FirstHop>();
 }
 
 std::vector<FirstHop> first_hops(const Probe& probe, const Network& network) {
   if (probe.is_unicast()) {
-    std::vector<FirstHop> all = first_hops(probe.from, probe.destination().ip, network);
+    std::vector<FirstHop> all = first_hops(probe.from, probe.destination().ip, network, probe.uses_gateways);
     std::vector<FirstHop> chosen;
     for (const std::size_t at : probe.first_hops) chosen.push_back(all.at(at));
     return chosen.empty() ? std::move(all) : std::move(chosen);

@@ -29,9 +29,15 @@ std::vector<FirstHop> first_hops(const Probe& probe, const Network& network);
 FirstHop hop_from_outside(const Localnet& localnet, const Ip& destination,
                           const RouterLink* router = nullptr);
 
+/// The only router of a host that has one subnet of that IP version, and sends all else there. Otherwise
+/// null.
+const RouterLink* only_gateway(const End& host, const Network& network);
+
 /// The ways in which `source` can send to `destination`. A port has one, unless its switch has several
 /// routers and nothing selects a gateway, and none if it has no route. An outside host can send to every
-/// router and port on a physical network, and through every port that a route leads to it by.
-std::vector<FirstHop> first_hops(const End& source, const Ip& destination, const Network& network);
+/// router and port on a physical network, and through every port that a route leads to it by. See
+/// Probe::uses_gateways for the last argument.
+std::vector<FirstHop> first_hops(const End& source, const Ip& destination, const Network& network,
+                                 bool uses_gateway = false);
 
 }  // namespace kiln::checks

@@ -57,6 +57,7 @@ std::vector<Course> Forwarding::follow(const Probe& probe, Packets packets) cons
 Leg Forwarding::leg_of(const Probe& probe, bool is_request) const {
   Probe plain{probe.from, probe.to, probe.service, probe.via};
   plain.first_hops = probe.first_hops;
+  plain.uses_gateways = probe.uses_gateways;
   if (!last_ || last_->first != plain) {
     std::vector<Course> courses = follow(plain);
     last_.emplace(std::move(plain), std::move(courses));
@@ -215,6 +216,31 @@ bool Forwarding::is_inside_for(const End& host, const Ip& ip) const {
   return std::ranges::none_of(courses, &Course::leaves) &&
          (std::ranges::any_of(courses, &Course::stays_inside) ||
           std::ranges::any_of(courses, ends_at_router));
+}
+
+bool Forwarding::is_behind_own_router(const End& host, const Ip& ip) const {
+  if (host.port.empty()) return false;
+  if (!last_router_ || last_router_->first != host) {
+    const RouterLink* const link = only_gateway(host, network());
+    last_router_.emplace(
+        host, link == nullptr || !link->row->option("route_table").empty() ? Uuid() : link->router);
+  }
+  const Uuid& uuid = last_router_->second;
+  const auto [known, is_new] = behind_routers_.try_emplace({uuid, ip});
+  if (!is_new || uuid == Uuid()) return known->second;
+  const auto reroutes = [](const Rule* rule) { return !rule->next_hops.empty(); };
+  const auto stays_inside = [&](const network::RoutingTable::Entry* entry) {
+    const auto link = links_.find(entry->port);
+    if (entry->row != nullptr || link == links_.end()) return false;
+    const Switch& on = network().switches().at(link->second->port.on);
+    return on.localnets.empty() && on.routers.size() == 1 && std::ranges::none_of(on.hosts, &Port::is_remote);
+  };
+  const network::Row& router = *network().model().find(catalog::logical_router(), uuid);
+  const network::RoutingTable& table = routing_table(router);
+  const auto best = table.lookup(ip, {}, "").front();
+  return known->second = router.flag("enabled") && !network().is_outside(ip) && !best.empty() &&
+                         std::ranges::all_of(best, stays_inside) && !table.has_source_routes() &&
+                         std::ranges::none_of(rules_.on(uuid), reroutes);
 }
 
 bool Forwarding::may_translate_to_outside(const Ip& ip) const {

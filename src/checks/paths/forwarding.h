@@ -71,9 +71,6 @@ struct Course {
   std::set<std::pair<Uuid, Ip>> shared = {};  ///< by switch: addresses on the way that ports can claim
   /// An address that the request is sent to on a switch, and that only a port without port security can take.
   std::optional<Claim> unassigned = {};
-  /// A load balancer that translates the request only if the source is on the gateway chassis of its router.
-  const network::Row* gateway_balancer = nullptr;
-  bool is_open_from_other_nodes = false;  ///< from which the request reaches it by way of the gateway port
   std::size_t choices = 1;            ///< no combination of backends and paths is rarer than one in so many
   bool has_multipath = false;         ///< a choice is one between routes
   bool chooses_only_backend = false;  ///< one translation makes all choices, and no other applies
@@ -116,6 +113,9 @@ class Forwarding {
   bool is_answered(const Uuid& on, const Ip& neighbour) const;
   /// True if the host's packets for this address stay within OVN, so that no outside host can have it.
   bool is_inside_for(const End& host, const Ip& ip) const;
+  /// A quick test for the usual case of that: the only router of the host has the address on another switch
+  /// without a way to the outside, and nothing there can send the packets elsewhere.
+  bool is_behind_own_router(const End& host, const Ip& ip) const;
   /// True if a translation leads to this address from a place where an outside host may have it.
   bool may_translate_to_outside(const Ip& ip) const;
 
@@ -139,6 +139,8 @@ class Forwarding {
   mutable std::map<const network::Row*, network::RoutingTable> routing_tables_;
   mutable std::map<Ip, std::vector<FirstHop>> physical_routes_;
   mutable std::map<Ip, bool> translates_to_outside_;
+  mutable std::optional<std::pair<End, Uuid>> last_router_;  ///< for is_behind_own_router()
+  mutable std::map<std::pair<Uuid, Ip>, bool> behind_routers_;
   mutable std::map<std::pair<Ip, Ip>, bool> inner_backends_;
   mutable std::optional<std::pair<Probe, std::vector<Course>>> last_;  ///< for leg_of()
 };

@@ -20,22 +20,28 @@ Candidates candidates_of(const std::vector<Candidate>& ranked, const Chassis& ch
   return best;
 }
 
+std::string active_node(const network::Gateway& gateway, const Chassis& chassis) {
+  const std::optional<Candidate> best = candidates_of(gateway.candidates, chassis).surviving;
+  return best ? chassis.node_called(best->chassis) : "";
+}
+
+std::vector<std::string> bindings_of(const network::Gateway& gateway, const network::Model& model) {
+  if (gateway.port != nullptr) return {"cr-" + gateway.port->name()};
+  std::vector<std::string> names;
+  for (const network::Row& port : model.children(*gateway.router, catalog::logical_router_port()))
+    names.push_back(port.name());
+  return names;
+}
+
 std::vector<AffectedGateway> affected_gateways(const network::Model& model, const Chassis& chassis) {
   std::vector<AffectedGateway> gateways;
   for (const network::Row& router : model.all(catalog::logical_router()))
     for (network::Gateway& gateway : gateways_of(model, router)) {
       for (Candidate& candidate : gateway.candidates)
         candidate.row = nullptr;  // the result outlives the model
-      AffectedGateway affected{router.uuid, "", {}, candidates_of(gateway.candidates, chassis)};
-      if (!affected.candidates.stopped) continue;
-      if (gateway.port != nullptr) {
-        affected.port = gateway.port->name();
-        affected.bindings = {"cr-" + affected.port};
-      } else {
-        for (const network::Row& port : model.children(router, catalog::logical_router_port()))
-          affected.bindings.push_back(port.name());
-      }
-      gateways.push_back(std::move(affected));
+      if (Candidates best = candidates_of(gateway.candidates, chassis); best.stopped)
+        gateways.push_back({router.uuid, gateway.port == nullptr ? "" : gateway.port->name(),
+                            bindings_of(gateway, model), std::move(best)});
     }
   return gateways;
 }

@@ -28,6 +28,11 @@ struct Candidates {
 /// `ranked` has the preferred candidate first.
 Candidates candidates_of(const std::vector<Candidate>& ranked, const Chassis& chassis);
 
+/// The node that has the gateway after --down, or "".
+std::string active_node(const network::Gateway& gateway, const Chassis& chassis);
+/// The logical ports that the chassis of a gateway claims.
+std::vector<std::string> bindings_of(const network::Gateway& gateway, const network::Model& model);
+
 /// A gateway router or distributed gateway port that has a stopped candidate.
 struct AffectedGateway {
   Uuid router;

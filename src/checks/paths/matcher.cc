@@ -88,7 +88,8 @@ bool Matcher::may_hold(const match::Comparison& comparison, const Packet& packet
   if (field->type == Type::port) {  // OVN accepts only tests for equality
     const PortChoice& choice = comparison.field == "inport" ? packet.inport : packet.outport;
     const auto is_link = [&](const Constant& constant) { return names_link(constant); };
-    return std::ranges::any_of(choice.hosts,
+    return choice.is_any ||
+           std::ranges::any_of(choice.hosts,
                                [&](const Port* port) { return names_port(comparison, *port); }) ||
            (choice.link && std::ranges::any_of(comparison.constants, is_link));
   }
@@ -111,7 +112,7 @@ bool Matcher::must_hold(const match::Comparison& comparison, const Packet& packe
   if (comparison.field != "inport" && comparison.field != "outport")
     return may_hold(comparison, packet, negated) && !may_hold(comparison, packet, !negated);
   const PortChoice& choice = comparison.field == "inport" ? packet.inport : packet.outport;
-  return !choice.link && !choice.hosts.empty() &&
+  return !choice.link && !choice.is_any && !choice.hosts.empty() &&
          std::ranges::all_of(choice.hosts, [&](const Port* port) { return names_port(comparison, *port); });
 }
 

@@ -20,6 +20,7 @@ namespace kiln::checks {
 struct PortChoice {
   std::vector<const Port*> hosts = {};
   bool link = false;  ///< any port that leads to a router or a physical network
+  bool is_any = false;
 };
 
 /// What is known about a packet. Unless `values` says otherwise, it is unicast.

@@ -125,6 +125,7 @@ void Network::read_port(network::SwitchHosts& hosts, const network::Row& row, co
   const Hop named = name_of("Logical_Switch_Port", row.uuid);
   Port& port = ports_[named.name] = {row.uuid, row.name(), named.name, row.parent->uuid, named.place.known()};
   port.is_enabled = row.flag("enabled");
+  port.is_local = row.text("type") == "localport";
   port.is_remote = row.text("type") == "remote";
   port.is_gateway = !is_host_port(row) && !port.is_remote;
   configure_host(model_, hosts, row, workload, port);

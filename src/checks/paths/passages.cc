@@ -116,7 +116,7 @@ std::vector<std::string> passages_of(const Probe& probe, const Analysis& analysi
   if (courses.size() != 1) return {};
   const Course& course = courses.front();
   if (course.open.empty() || course.is_cut_short || course.drop != nullptr || !course.shared.empty() ||
-      course.gateway_balancer != nullptr ||
+      analysis.anywhere.meets_other_rule(probe, course) ||
       !course.hosts.contains(&analysis.network.ports().at(probe.from.port)) ||
       analysis.unsupported.may_be_on(course, probe) || may_depend_on_hairpin(probe, course, analysis.network))
     return {};

@@ -14,6 +14,7 @@
 #include "checks/probes/probe.h"
 #include "match/fields.h"
 #include "match/parse.h"
+#include "model/id.h"
 #include "network/recipes/security_acls.h"
 #include "ovsdb/value.h"
 
@@ -94,7 +95,9 @@ Rules::Rules(const Network& network) : network_(network), matcher_(network) {
       if (!parsed.expression) continue;
       Rule& rule = rules_[uuid] = {table, uuid, std::move(*parsed.expression),
                                    effect_of_action(text_in(row, "action"))};
-      if (!text_in(row, "match").ends_with(network::kRouterReplies)) rule.leaves = match::leaves(rule.match);
+      if (!text_in(row, "match").ends_with(network::kRouterReplies) &&
+          !network::is_against_dns_bypass(ovsdb::column(row, "external_ids").at(kOwnerKey).value_or("")))
+        rule.leaves = match::leaves(rule.match);
       rule.rank.priority = column(row, "priority").as_integer().value_or(0);
       if (rule.table == "ACL") {
         rule.rank = network::rank_of({catalog::acl(), row});
@@ -163,6 +166,14 @@ const std::vector<const match::Leaf*>& Rules::address_tests(const Uuid& datapath
         if (const network::Row* set = model.reference(rule, key))
           known->second.push_back(&set_tests_.try_emplace(set->name(), is_in_set(set->name())).first->second);
   return known->second;
+}
+
+std::string Rules::address_results(const Uuid& datapath, const Ip& ip) const {
+  std::string results;
+  for (const match::Leaf* const leaf : address_tests(datapath))
+    if (!leaf->field.starts_with(ip.v6 ? "ip4" : "ip6"))
+      results += matcher_.holds(*leaf, ip.value) ? '1' : '0';
+  return results;
 }
 
 const Rules::Pipelines& Rules::pipelines_of(const Uuid& datapath) const {

@@ -33,7 +33,8 @@ struct Rule {
   std::string jumps_to = {};  ///< the pipeline of a policy's `jump_chain`, or ""
   /// Only another router has that chain. ovn-northd skips the jump unless it has seen that router first.
   bool jumps_to_other_router = false;
-  /// Empty for a security group's ACL for the replies of routers, which tells no packets of hosts apart.
+  /// Empty for the ACLs of security groups that tell no packets apart which their other rules do not: those
+  /// for the replies of routers, and those that repeat the rules for UDP from port 53.
   std::vector<match::Leaf> leaves = {};
 
   bool is_on(const Uuid& datapath) const;
@@ -91,6 +92,8 @@ class Rules {
   bool tells_segments_apart() const { return tells_segments_apart_; }
   /// The comparisons of IP addresses in the rules of a datapath, and in its NAT rules' lists of senders.
   const std::vector<const match::Leaf*>& address_tests(const Uuid& datapath) const;
+  /// Their results for an address. Equal for two addresses that they treat alike.
+  std::string address_results(const Uuid& datapath, const Ip& ip) const;
   /// The ACLs or policies of a datapath by pipeline, in the order of evaluation.
   using Pipelines = std::map<std::string, std::vector<const Rule*>>;
   const Pipelines& pipelines_of(const Uuid& datapath) const;

@@ -18,11 +18,6 @@ const Translation* hairpin_taking_reply(const Probe& probe, const Frame& request
 std::string reply_depends_on_hairpin(const Probe& probe, const Frame& request, const Port& target,
                                      const Network& network);
 
-/// A router reverses its DNAT before it routes a reply if the reply goes to the address of a VIP
-/// (`lr_in_defrag`). Only the gateway chassis knows the connection, so the others route by the inner address.
-std::string reply_depends_on_chassis(const Probe& probe, const Frame& request, const Port& target,
-                                     const Forwarding& forwarding);
-
 /// The kernel datapath loses the result of the first connection tracking after a router has written an ICMP
 /// packet (see network::kRouterReplies). `answer` is the echo reply as it has arrived at `receiver`, which is
 /// null for an outside host. The error about a large packet is not affected.

@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "catalog/catalog.h"
+#include "checks/paths/dns_responder.h"
 #include "checks/paths/forwarding.h"
 #include "match/fields.h"
 #include "network/gateways.h"
@@ -65,7 +66,7 @@ class Forwarding::Walk {
     bool is_dropped = false;
     std::size_t choices = 1;
     Uuid route = {};
-    bool has_passed_balancer = false;  ///< Course::gateway_balancer, without a translation
+    bool has_passed_balancer = false;  ///< of a router, on a node that is not its gateway
 
     State one_of(std::size_t count) const {
       State chosen = *this;
@@ -91,7 +92,7 @@ class Forwarding::Walk {
       if (arrival.port == nullptr) continue;
       for (const Ip& source : sources) {
         const std::vector<FirstHop> hops =
-            first_hops({arrival.port->label, arrival.destination.ip}, source, network_);
+            first_hops({arrival.port->label, arrival.destination.ip}, source, network_, probe_.uses_gateways);
         for (const FirstHop& hop : hops)
           enter(hop, {{source}, {arrival.destination.ip}, false, hop.is_arbitrary ? hops.size() : 1});
       }
@@ -152,16 +153,25 @@ class Forwarding::Walk {
     if (probe_.service.protocol != Protocol::icmp)
       packet_.values[std::string(to_string(probe_.service.protocol)) + ".dst"] = {
           static_cast<Number>(state.destination.port)};
+    if (receiver_macs_.empty())
+      packet_.values.erase("eth.dst");
+    else
+      packet_.values["eth.dst"] = receiver_macs_;
     packet_.inport = inport == nullptr ? PortChoice{{}, true} : PortChoice{{inport}};
     packet_.outport = outport == nullptr ? PortChoice{{}, true} : PortChoice{{outport}};
     return packet_;
+  }
+
+  bool is_like_dns_answer(const State& state) const {
+    return may_pass_as_dns_answer(probe_) && state.destination.port == kDnsPort;
   }
 
   void filter(const Uuid& datapath, const char* pipeline, const Port* inport, const Port* outport,
               State& state) {
     const Rules& rules = forwarding_.rules();
     if (is_reply_ || state.is_dropped || packets_ == Packets::of_any_service ||
-        !rules.pipelines_of(datapath).contains(pipeline))
+        !rules.pipelines_of(datapath).contains(pipeline) ||
+        (outport != nullptr && is_like_dns_answer(state) && has_dns_records(datapath, network_)))
       return;
     if (const Rule* const rule = rules.certain_drop(datapath, pipeline, packet_of(state, inport, outport))) {
       const Port* const port = outport == nullptr ? inport : outport;
@@ -219,7 +229,12 @@ class Forwarding::Walk {
       if (Ip::parse(group.text("vip")) == next.ip) note(&group, state);
     const std::size_t ended_before = ended_ways_;
     drop_if_disabled(inport, state);
+    // The ACLs for such datagrams test the receiver's MAC address.
+    for (const Port* const host :
+         is_like_dns_answer(state) ? hosts_for(on.uuid, next) : std::vector<const Port*>())
+      receiver_macs_.push_back(host->address(next.ip).value_or(HostAddress{}).mac);
     filter(on.uuid, "from-lport", &inport, nullptr, state);
+    receiver_macs_.clear();
     ++depth_;
     translate(on.uuid, state, [&](const Translation& translation, State translated) {
       if (!inport.address(translated.destination.ip) || inport.label.empty())
@@ -300,7 +315,6 @@ class Forwarding::Walk {
     if (!may_forward && !may_be_backend && !forwarding_.is_target(probe_, arrival))
       return end_at({outport.on, state.route, outport.uuid}, state);
     course_.open.insert(arrival);
-    course_.is_open_from_other_nodes = course_.is_open_from_other_nodes || state.has_passed_balancer;
     ++ended_ways_;
   }
 
@@ -377,7 +391,6 @@ class Forwarding::Walk {
       return !each->is_nat() && each->datapaths().contains(router.uuid) && !is_translated_by_switch(each);
     });
     if (vip == vips.end() || !is_distributed(*inport)) return;
-    course_.gateway_balancer = (*vip)->row;
     State passed = state;
     passed.has_passed_balancer = true;
     const Ip& ip = state.destination.ip;
@@ -486,6 +499,7 @@ class Forwarding::Walk {
   const Probe& probe_;
   Packets packets_;
   Packet packet_;
+  std::vector<Number> receiver_macs_;  ///< empty if they are left open
   Course& course_;
   std::size_t ended_ways_ = 0;
   bool is_reply_ = false;

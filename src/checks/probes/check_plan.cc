@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -10,6 +11,7 @@
 #include <tuple>
 #include <utility>
 
+#include "checks/paths/dns_responder.h"
 #include "checks/probes/endpoints.h"
 #include "checks/probes/limits.h"
 
@@ -59,7 +61,9 @@ Result<> CheckPlan::add(const std::vector<CheckSpec>& checks, const Testbed& tes
                                  checks.size(),
                                  testbed.is_exhaustive(),
                                  changed ? &*changed : nullptr,
-                                 has_all_port_classes};
+                                 has_all_port_classes,
+                                 exempts_every_port(testbed.version()),
+                                 closed_pairs_ ? &*closed_pairs_ : nullptr};
   for (std::size_t at = 0; at < checks.size() && !sampler_.is_full(); ++at) {
     testbed.progress()(
         {fmt::format("chose the probes for {} of {} checks", at, checks.size()), at, checks.size()});
@@ -72,7 +76,15 @@ Result<> CheckPlan::add(const std::vector<CheckSpec>& checks, const Testbed& tes
 Result<std::unique_ptr<CheckPlan>> CheckPlan::make(const std::vector<CheckSpec>& checks,
                                                    const Testbed& testbed, const Network* later) {
   const Network& network = testbed.network();
-  return filled(std::unique_ptr<CheckPlan>(new CheckPlan(network, later, Distinctions({&network}))), checks,
+  std::unique_ptr<CheckPlan> plan(new CheckPlan(network, later, Distinctions({&network})));
+  plan->closed_pairs_.emplace(plan->analysis_);
+  return filled(std::move(plan), checks, testbed, false);
+}
+
+Result<std::unique_ptr<CheckPlan>> CheckPlan::with_every_pair(const std::vector<CheckSpec>& checks,
+                                                              const Testbed& testbed) const {
+  const Network& network = testbed.network();
+  return filled(std::unique_ptr<CheckPlan>(new CheckPlan(network, later_, Distinctions({&network}))), checks,
                 testbed, false);
 }
 
@@ -85,8 +97,10 @@ Result<std::unique_ptr<CheckPlan>> CheckPlan::make(const std::vector<CheckSpec>&
 
 std::vector<Probe> CheckPlan::probes_of(std::size_t check) const {
   std::vector<Probe> probes;
-  for (std::size_t at = check == 0 ? 0 : ends_[check - 1]; at < ends_[check]; ++at)
+  for (std::size_t at = check == 0 ? 0 : ends_[check - 1]; at < ends_[check]; ++at) {
     probes.push_back(sampler_.probe_at(at));
+    std::ranges::move(sampler_.evasions_of(at), std::back_inserter(probes));
+  }
   return probes;
 }
 

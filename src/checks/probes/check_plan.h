@@ -30,12 +30,18 @@ class CheckPlan {
   static Result<std::unique_ptr<CheckPlan>> make(const std::vector<CheckSpec>& checks, const Testbed& testbed,
                                                  Distinctions distinctions);
 
+  /// The same checks without the shortcut of ClosedPairs.
+  Result<std::unique_ptr<CheckPlan>> with_every_pair(const std::vector<CheckSpec>& checks,
+                                                     const Testbed& testbed) const;
+  /// After run(): false if the results do not hold for the pairs that were not followed.
+  bool is_confirmed() const { return !closed_pairs_ || closed_pairs_->are_confirmed(sampler_); }
+
   /// False if a sandbox has turned out to have other rows than expected.
   bool is_for(const Network& network, const Network* later) const {
     return &analysis_.network == &network && later_ == later;
   }
   Analysis& analysis() { return analysis_; }
-  std::vector<int> source_ports() const { return distinctions_.source_ports(); }
+  const Distinctions& distinctions() const { return distinctions_; }
   const Expansion& expansion(std::size_t check) const { return expansions_[check]; }
   /// Those that are sent, and those for which they stand.
   std::vector<Probe> probes_of(std::size_t check) const;
@@ -58,6 +64,7 @@ class CheckPlan {
   Distinctions distinctions_;
   PortClasses port_classes_{distinctions_};
   Sampler sampler_{analysis_, distinctions_};
+  std::optional<ClosedPairs> closed_pairs_;
   std::vector<Expansion> expansions_;
   std::vector<std::size_t> ends_;  ///< for each check, the number after that of its last probe
 };

@@ -87,6 +87,8 @@ class Distinctions {
 
   /// Equal for two ends that the network treats alike.
   std::size_t class_of(const End& end, const Network& network) const;
+  /// The same as a text. Unlike class_of(), two threads may call it for different networks.
+  std::string signature(const End& end, const Network& network) const;
   std::vector<PortClass> port_classes(Protocol protocol, const std::vector<PortRange>& ranges) const;
   /// Ephemeral ports of one class, so that the choice of a source port cannot change a verdict.
   std::vector<int> source_ports() const;
@@ -113,7 +115,6 @@ class Distinctions {
   };
 
   const std::set<Ip>& unusable_addresses() const;
-  std::string signature(const End& end, const Network& network) const;
   void add(const Prefix& prefix);
   void add_match(const std::string& text);
   void add_addresses(const std::vector<std::string>& texts, const std::string& name);

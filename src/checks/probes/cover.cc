@@ -48,6 +48,12 @@ void Cover::confirm(const std::vector<Fact>& facts) {
     if (fact_states_[fact] == FactState::open) fact_states_[fact] = FactState::confirmed;
 }
 
+bool Cover::is_confirmed(std::size_t item) const {
+  const auto facts = std::span(facts_).subspan(starts_[item], starts_[item + 1] - starts_[item]);
+  return !facts.empty() &&
+         std::ranges::all_of(facts, [&](Fact fact) { return fact_states_[fact] == FactState::confirmed; });
+}
+
 void Cover::refute(const std::vector<Fact>& facts) {
   for (const Fact fact : facts) fact_states_[fact] = FactState::refuted;
 }

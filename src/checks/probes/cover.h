@@ -25,6 +25,8 @@ class Cover {
   /// The items to try now. It is empty once every item is finished, or has only confirmed facts.
   std::vector<Choice> next();
   void confirm(const std::vector<Fact>& facts);
+  /// True if the item has facts, and all of them are confirmed.
+  bool is_confirmed(std::size_t item) const;
   /// No other item can confirm these facts, or has done so.
   void refute(const std::vector<Fact>& facts);
   /// The result of this item no longer depends on its facts.

@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -18,6 +18,7 @@
 #include "base/ip.h"
 #include "base/text.h"
 #include "checks/packets/host_setup.h"
+#include "checks/paths/dns_responder.h"
 #include "checks/paths/network.h"
 #include "checks/probes/classes.h"
 #include "checks/probes/endpoints.h"
@@ -25,6 +26,7 @@
 #include "checks/probes/port_ranges.h"
 #include "checks/probes/probe.h"
 #include "checks/probes/variants.h"
+#include "checks/probes/ways_in.h"
 #include "engine/proof/checks.h"
 #include "model/traffic.h"
 
@@ -77,81 +79,12 @@ std::vector<ServiceClass> services_of(const TrafficSpec& traffic, PortClasses& c
   return services;
 }
 
-/// True unless `allowed-ext-ips` or `exempted-ext-ips` of the NAT rule leaves out the sender.
-bool applies_to(const network::Row& rule, const Ip& sender, const Forwarding& forwarding) {
-  const auto contains_sender = [&](const char* key) -> std::optional<bool> {
-    const network::Row* const set = forwarding.network().model().reference(rule, key);
-    if (set == nullptr) return std::nullopt;
-    return forwarding.rules().matcher().holds(is_in_set(set->name()), sender.value);
-  };
-  return contains_sender("allowed-ext-ips").value_or(true) &&
-         !contains_sender("exempted-ext-ips").value_or(false);
-}
-
-/// Of the NAT addresses of a port, an outside host would use those with the highest rank. The others are for
-/// inner networks, for other senders, or for some of its traffic.
-std::array<bool, 4> rank_for(const Ip& sender, const Translation& nat, const Forwarding& forwarding) {
-  const Ip& outer = nat.outer.ip;
-  return {!outer.is_private() || !forwarding.network().physical_owners(outer).empty(),
-          applies_to(*nat.row, sender, forwarding), !nat.row->is_set("match"),
-          outer.is_private() == sender.is_private()};
-}
-
-/// The probes through the floating IPs by which the outside reaches a port, or else the probe itself. A port
-/// that it cannot reach otherwise may have them on an address that it shares.
-std::vector<Probe> through_floating_addresses(const Probe& probe, const Forwarding& forwarding) {
-  if (!probe.from.is_outside || probe.to.port.empty()) return {probe};
-  const Network& network = forwarding.network();
-  const Port& port = network.ports().at(probe.to.port);
-  std::vector<Ip> addresses{probe.to.ip};
-  for (const AllowedAddresses& entry : port.allowed)
-    if (entry.prefix.address.v6 == probe.to.ip.v6 && forwarding.hops_of_physical_router(probe.to.ip).empty())
-      addresses.push_back(entry.prefix.address);
-  for (const Ip& ip : addresses) {
-    std::map<std::array<bool, 4>, std::set<Probe>> ranked;
-    for (const Translation* const translation : network.translations_to(ip)) {
-      Probe translated = probe;
-      translated.to.ip = ip;
-      translated.via = Via{translation->outer.ip, probe.service.port};
-      // The address may be that of another tenant's port.
-      const std::vector<const Port*> users = network.users(ip);
-      const auto reaches_port = [&](const Course& course) { return course.hosts.contains(&port); };
-      if (!translation->is_nat() || (std::ranges::count(users, port.on, &Port::on) != std::ssize(users) &&
-                                     std::ranges::none_of(forwarding.follow(translated), reaches_port)))
-        continue;
-      ranked[rank_for(probe.from.ip, *translation, forwarding)].insert(std::move(translated));
-    }
-    if (!ranked.empty()) return {ranked.rbegin()->second.begin(), ranked.rbegin()->second.end()};
-  }
-  return {probe};
-}
-
-/// A network in `except` stands for its hosts. It must not hide the translations in it from all other
-/// sources.
-bool is_excepted(const Translation* translation, const std::vector<Selector>& except,
-                 const Network& network) {
-  return std::ranges::any_of(except, [&](const Selector& selector) {
-    return (selector.kind == Selector::Kind::address && Ip::parse(selector.name) == translation->outer.ip) ||
-           std::ranges::count(translations_named_by(selector, network), translation) > 0;
-  });
-}
-
-/// Every NAT address and VIP that leads to the probe's target and service, in any number of steps.
-std::vector<Via> ways_to(const Probe& probe, const Network& network, const std::vector<Selector>& except) {
-  std::vector<Via> ways{{probe.to.ip, probe.service.port}};
-  for (std::size_t at = 0; at < ways.size() && !probe.from.ip.is_link_local(); ++at)
-    for (const Translation* const translation : network.translations_to(ways[at].ip)) {
-      const Via outer{translation->outer.ip,
-                      translation->outer.port == 0 ? ways[at].port : translation->outer.port};
-      const bool leads_here =
-          translation->outer.port == 0 || (translation->protocol == probe.service.protocol &&
-                                           std::ranges::count(translation->inner, ways[at]) > 0);
-      if (leads_here && !is_excepted(translation, except, network) && std::ranges::count(ways, outer) == 0)
-        ways.push_back(outer);
-    }
-  ways.erase(ways.begin());
-  std::ranges::sort(ways);
-  return ways;
+/// The port of DNS needs a probe of its own, also if no rule tells it from others.
+void single_out_dns(const TrafficSpec& traffic, std::vector<ServiceClass>& services) {
+  const Service dns{Protocol::udp, kDnsPort};
+  if (!intersection(traffic.udp, {{kDnsPort, kDnsPort}}).empty() &&
+      std::ranges::count(services, dns, &ServiceClass::sample) == 0)
+    services.push_back({dns, 0});
 }
 
 std::vector<std::vector<End>> group_ends(const std::set<End>& ends, bool exhaustive,
@@ -171,12 +104,16 @@ std::vector<std::vector<End>> group_ends(const std::set<End>& ends, bool exhaust
   return classes;
 }
 
-std::uint64_t pairs_between(const std::vector<End>& sources, const std::vector<End>& targets) {
+std::uint64_t pairs_between(const std::vector<End>& sources, const std::vector<End>& targets,
+                            const Network& network) {
+  std::uint64_t pairs = sources.size() * targets.size();
+  // The members of a class are on one switch.
+  if (sources.front().port.empty() || targets.front().port.empty() ||
+      network.ports().at(sources.front().port).on != network.ports().at(targets.front().port).on)
+    return pairs;
   std::map<std::string, std::uint64_t> own;
-  for (const End& source : sources)
-    if (!source.port.empty()) ++own[source.port];
-  std::uint64_t pairs = 0;
-  for (const End& target : targets) pairs += sources.size() - own[target.port];
+  for (const End& source : sources) ++own[source.port];
+  for (const End& target : targets) pairs -= own[target.port];
   return pairs;
 }
 
@@ -249,6 +186,15 @@ class ConnectionProbes {
         first_probe_(context.sampler.size()),
         expansion_(expansion) {
     for (const std::string& text : traffic.except) except_.push_back(Selector::parse(text));
+    for (const std::vector<PortRange>* ranges : {&traffic.tcp, &traffic.udp}) {
+      for (const PortRange& range : *ranges) services_text_ += range.text() + ' ';
+      services_text_ += traffic.icmp ? "+" : "-";
+    }
+    // An exception can take a translation from the paths to a target.
+    for (const Selector& selector : except_)
+      if (selector.kind == Selector::Kind::address || !selector.load_balancer().empty() ||
+          !selector.floating_ip().empty())
+        services_text_ += selector.name + ' ';
   }
 
   void add(const Side& from, const Side& to) {
@@ -257,6 +203,7 @@ class ConnectionProbes {
         from.ends.size() * to.ends.size() * services_.size() <= most_probed_singly(context_);
     const bool may_sample = !is_small && !context_.is_exhaustive && !traffic_.expects_allow();
     accepts_ = may_sample ? Sampler::Accepts::denial : Sampler::Accepts::nothing;
+    if (may_sample && !traffic_.size) closed_pairs_ = context_.closed_pairs;
     const auto sources = group_ends(from.ends, is_small, context_.distinctions, network_);
     const auto targets = group_ends(to.ends, is_small, context_.distinctions, network_);
     for (const std::vector<End>& source : sources) {
@@ -273,6 +220,9 @@ class ConnectionProbes {
   }
 
  private:
+  /// By the address that is translated, or by nothing for the direct path.
+  using Paths = std::map<std::optional<Ip>, PairPath>;
+
   /// Those of the side's overlapping addresses that are outside for `end`, and unlike its other outside
   /// hosts.
   std::vector<End> overlapping_hosts(const Side& side, const End& end) const {
@@ -283,7 +233,7 @@ class ConnectionProbes {
       if (other.is_outside && other.ip.v6 == end.ip.v6 && other.ip.is_unicast())
         seen.insert(outside_.signature(other.ip, end));
     for (const Ip& ip : side.overlapping)
-      if (ip.v6 == end.ip.v6)
+      if (ip.v6 == end.ip.v6 && !context_.analysis.forwarding.is_behind_own_router(end, ip))
         if (std::string signature = outside_.signature(ip, end);
             !seen.contains(signature) && outside_.may_have(ip, end)) {
           seen.insert(std::move(signature));
@@ -322,6 +272,7 @@ class ConnectionProbes {
   }
 
   void add_pair(const std::vector<End>& sources, const std::vector<End>& targets) {
+    if (sources.front().ip.v6 != targets.front().ip.v6) return;
     const std::optional<Probe> pair = probe_between(sources, targets, network_);
     if (!pair || context_.sampler.is_full() ||
         (pair->from.is_outside && pair->to.is_outside && network_.translations_to(pair->to.ip).empty()))
@@ -332,11 +283,29 @@ class ConnectionProbes {
           expansion_.problems.push_back(no_port_has(one->ip));
         return;
       }
-    add_services(*pair, pairs_between(sources, targets));
+    if (context_.only != nullptr && !context_.only->may_have(pair->from, pair->to)) {
+      has_unchanged_pairs_ = true;
+      return;
+    }
+    const std::uint64_t pairs = pairs_between(sources, targets, network_);
+    // Each target needs a probe of its own.
+    if (closed_pairs_ != nullptr && !followed_targets_.insert(pair->to).second)
+      if (const ClosedPairs::Witness* const witness =
+              closed_pairs_->find(pair->from, pair->to, services_text_)) {
+        expansion_.connections += pairs * witness->connections;
+        return;
+      }
+    ClosedPairs::Witness witness{expansion_.connections, context_.sampler.size()};
+    context_.sampler.take_closure();
+    const Paths paths = paths_of(*pair);
+    add_services(*pair, paths, pairs);
+    if (closed_pairs_ == nullptr || pairs == 0) return;
+    witness.connections = (expansion_.connections - witness.connections) / pairs;
+    witness.end_of_probes = context_.sampler.size();
+    std::vector<Ip> destinations;
+    for (const auto& [outer, path] : paths) destinations.push_back(outer.value_or(pair->to.ip));
+    closed_pairs_->add(*pair, services_text_, destinations, context_.sampler.take_closure(), witness);
   }
-
-  /// By the address that is translated, or by nothing for the direct path.
-  using Paths = std::map<std::optional<Ip>, PairPath>;
 
   /// The direct path, and one through each address that may lead to the target.
   Paths paths_of(const Probe& pair) const {
@@ -356,8 +325,7 @@ class ConnectionProbes {
     return paths;
   }
 
-  void add_services(const Probe& pair, std::uint64_t pairs) {
-    const Paths paths = paths_of(pair);
+  void add_services(const Probe& pair, const Paths& paths, std::uint64_t pairs) {
     if (context_.only != nullptr &&
         std::ranges::none_of(paths, [&](const auto& path) { return context_.only->has(path.second); })) {
       has_unchanged_pairs_ = true;
@@ -374,8 +342,13 @@ class ConnectionProbes {
       context_.sampler.add(probe, path, accepts_, first_probe_);
       expansion_.connections += pairs * services;
       note_other_traffic(probe);
+      if (!traffic_.expects_allow()) add_evasions(probe, path);
     };
-    for (const ServiceClass& service : services_of(traffic_, context_.port_classes, tests_of)) {
+    std::vector<ServiceClass> services = services_of(traffic_, context_.port_classes, tests_of);
+    if (!traffic_.expects_allow() &&
+        std::ranges::any_of(std::views::values(paths), &PairPath::has_dns_responder))
+      single_out_dns(traffic_, services);
+    for (const ServiceClass& service : services) {
       if (traffic_.expects_allow() && !serves(pair.to, service.sample)) continue;
       if (is_excepted_service(pair.to, service.sample)) continue;
       Probe probe{pair.from, pair.to, service.sample};
@@ -386,7 +359,34 @@ class ConnectionProbes {
                                      : std::vector{probe})
           add(each, service.size);
       for (const Via& via : traffic_.expects_allow() ? std::vector<Via>() : ways_to(probe, network_, except_))
-        add({probe.from, probe.to, probe.service, via}, via.port == service.sample.port ? service.size : 1);
+        add({probe.from, probe.to, probe.service, via},
+            via.port == service.sample.port ? service.size : std::min<std::uint64_t>(service.size, 1));
+    }
+  }
+
+  /// A host that wants to get through sends from port 53, or by the gateway that DHCP does not make it use.
+  void add_evasions(const Probe& probe, const PairPath& path) {
+    const std::size_t number = context_.sampler.size() - 1;
+    const auto is_to_dns = [](const Via& via) { return via.port == kDnsPort; };
+    if (probe.service.protocol == Protocol::udp && path.has_dns_responder() &&
+        (context_.exempts_every_port || probe.service.port == kDnsPort ||
+         std::ranges::any_of(network_.translated_from(probe.destination(), Protocol::udp), is_to_dns))) {
+      Probe from_dns = probe;
+      from_dns.header.source_port = kDnsPort;
+      context_.sampler.add_evasion(number, from_dns, path, accepts_, first_probe_);
+    }
+    const auto has_unused_gateway = [&](const End& end) {
+      return !end.port.empty() && !end.ip.v6 && network_.ports().at(end.port).unused_gateway;
+    };
+    const auto has_unused = [&](const Course& course) {
+      return std::ranges::any_of(course.hosts,
+                                 [](const Port* host) { return host->unused_gateway.has_value(); });
+    };
+    if (has_unused_gateway(probe.from) ||
+        (!probe.from.ip.v6 && std::ranges::any_of(path.courses(), has_unused))) {
+      Probe by_gateway = probe;
+      by_gateway.uses_gateways = true;
+      context_.sampler.add_evasion(number, by_gateway, path, accepts_, first_probe_);
     }
   }
 
@@ -410,6 +410,9 @@ class ConnectionProbes {
   std::size_t first_probe_;
   std::vector<Selector> except_;
   Sampler::Accepts accepts_ = Sampler::Accepts::nothing;
+  ClosedPairs* closed_pairs_ = nullptr;
+  std::string services_text_;
+  std::set<End> followed_targets_;
   std::set<const Rule*> noted_;
   bool has_unchanged_pairs_ = false;
   Expansion& expansion_;
@@ -485,14 +488,14 @@ Expansion expand(const TrafficSpec& traffic, const ExpansionContext& context) {
       hosts.insert(ends.front().port);
     std::vector<Probe> probes;
     for (const std::string& label : hosts)
-      add_setup_probes(traffic, network.ports().at(label), network, probes, expansion);
+      add_setup_probes(traffic, network.ports().at(label), context.analysis.forwarding, probes, expansion);
     for (const Probe& probe : probes) context.sampler.add(probe);
   }
   return expansion;
 }
 
 Result<Probe> single_probe(const std::string& from, const std::string& to, const Service& service,
-                           const Forwarding& forwarding) {
+                           std::optional<bool> v6, const Forwarding& forwarding) {
   const Network& network = forwarding.network();
   const Endpoints endpoints(network, nullptr, false);
   const Side source = endpoints.resolve({from}, true);
@@ -512,7 +515,8 @@ Result<Probe> single_probe(const std::string& from, const std::string& to, const
   }
   for (const End& one : source.ends)
     for (const End& other : target.ends)
-      if (std::optional<Probe> probe = probe_between({one}, {other}, network)) {
+      if (std::optional<Probe> probe = probe_between({one}, {other}, network);
+          probe && one.ip.v6 == v6.value_or(one.ip.v6)) {
         if (one.is_outside && other.is_outside)
           return fail(ErrorCode::not_found, "both addresses are outside of the logical networks");
         if (const End& outside = one.is_outside ? one : other;
@@ -522,7 +526,8 @@ Result<Probe> single_probe(const std::string& from, const std::string& to, const
         probe->service = service;
         return through_floating_addresses(*probe, forwarding).front();
       }
-  return fail(ErrorCode::not_found, "FROM and TO must be different, and have addresses of one IP family");
+  return fail(ErrorCode::not_found, "FROM and TO must be different, and have addresses of " +
+                                        (v6 ? fmt::format("IPv{}", *v6 ? 6 : 4) : "one IP family"));
 }
 
 }  // namespace kiln::checks

@@ -14,6 +14,7 @@
 #include "checks/paths/forwarding.h"
 #include "checks/paths/network.h"
 #include "checks/probes/classes.h"
+#include "checks/probes/closed_pairs.h"
 #include "checks/probes/probe.h"
 #include "checks/probes/sampler.h"
 #include "model/spec.h"
@@ -51,18 +52,20 @@ struct ExpansionContext {
   const Distinctions& distinctions;
   PortClasses& port_classes;
   Sampler& sampler;
-  std::size_t checks = 1;              ///< in the run
-  bool is_exhaustive = false;          ///< see TestbedOptions
-  const ChangedPaths* only = nullptr;  ///< if set, connections on other paths are left out
-  bool has_all_port_classes = false;   ///< also those that the rules on a path do not tell apart
+  std::size_t checks = 1;               ///< in the run
+  bool is_exhaustive = false;           ///< see TestbedOptions
+  const ChangedPaths* only = nullptr;   ///< if set, connections on other paths are left out
+  bool has_all_port_classes = false;    ///< also those that the rules on a path do not tell apart
+  bool exempts_every_port = false;      ///< see dns_responder.h
+  ClosedPairs* closed_pairs = nullptr;  ///< null if every pair is to be followed
 };
 
 /// Adds the probes of a check to the sampler.
 Expansion expand(const TrafficSpec& traffic, const ExpansionContext& context);
 
-/// The one probe of `kiln trace`. It uses IPv4 if both ends have such an address.
+/// The first probe of `kiln trace`. Unless `v6` is set, it uses IPv4 if both ends have such an address.
 Result<Probe> single_probe(const std::string& from, const std::string& to, const Service& service,
-                           const Forwarding& forwarding);
+                           std::optional<bool> v6, const Forwarding& forwarding);
 
 /// False if the ends have different IP versions, or if one is link-local and they are not on one link.
 bool can_connect(const End& from, const End& to, const Network& network);

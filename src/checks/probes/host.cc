@@ -137,6 +137,10 @@ void configure_host(const network::Model& model, network::SwitchHosts& hosts, co
   for (const network::PortAddress& address : addresses_of(row))
     if (address.mac) port.macs.insert(*address.mac);
   port.addresses = hosts.learned_addresses(row);
+  if (const network::Row* const dhcp = model.reference(row, "dhcpv4-options"))
+    if (const network::Offer offer = network::dhcp_offer(*dhcp);
+        offer.router && offer.routes != std::vector{default_route_by(*offer.router)})
+      port.unused_gateway = offer.router;
   if (workload != nullptr) configure_by_workload(*workload, port);
   read_port_security(row, port);
   add_derived_addresses(hosts, row, model.links_of(*row.parent), port);

@@ -38,14 +38,16 @@ struct Port {
   std::set<Mac> macs = {};
   std::set<std::string> groups = {};
   std::string workload = {};
-  std::string node = {};              ///< of its workload
-  std::optional<Ip> link_local = {};  ///< unless port security drops it
+  std::string node = {};                  ///< of its workload
+  std::optional<Ip> unused_gateway = {};  ///< that DHCP offers, but that its classless routes override
+  std::optional<Ip> link_local = {};      ///< unless port security drops it
   std::vector<AllowedAddresses> allowed = {};
   std::vector<HostAddress> derived = {};  ///< those in `allowed` that it forms from a MAC address
   std::vector<std::string> parents =
       {};  ///< of a virtual port: the labels of the ports that use its addresses
   bool is_secured = false;
   bool is_enabled = true;
+  bool is_local = false;    ///< a `localport`, which every chassis has
   bool is_remote = false;   ///< it is in another OVN, whose rules kiln does not see
   bool is_gateway = false;  ///< an `l2gateway` or `vtep` port
 
@@ -54,7 +56,8 @@ struct Port {
   bool is_assigned(const Ip& ip) const;
   /// Workloads and DHCP can give a port its address and gateway without changing its row.
   bool has_same_host(const Port& other) const {
-    return node == other.node && addresses == other.addresses && allowed == other.allowed;
+    return node == other.node && addresses == other.addresses && allowed == other.allowed &&
+           unused_gateway == other.unused_gateway;
   }
 };
 

@@ -17,6 +17,7 @@ inline constexpr std::size_t kMostCandidates = 10'000'000;
 /// Those that are sent.
 inline constexpr std::size_t kMostProbes = 250'000;
 inline constexpr std::size_t kMostProbedPorts = 5'000;
+inline constexpr std::size_t kMostChassis = 6;
 
 inline std::unexpected<Error> past_limit(const std::string& what, std::size_t limit) {
   return fail(ErrorCode::failed, "more than " + std::to_string(limit) + ' ' + what + ", which is the limit");

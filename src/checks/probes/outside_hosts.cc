@@ -6,17 +6,6 @@
 #include "catalog/catalog.h"
 
 namespace kiln::checks {
-namespace {
-
-std::string results_on(const Uuid& datapath, const Ip& ip, const Rules& rules) {
-  std::string results;
-  for (const match::Leaf* const leaf : rules.address_tests(datapath))
-    if (!leaf->field.starts_with(ip.v6 ? "ip4" : "ip6"))
-      results += rules.matcher().holds(*leaf, ip.value) ? '1' : '0';
-  return results;
-}
-
-}  // namespace
 
 std::vector<End> OutsideHosts::hosts_behind(const End& end) const {
   if (!end.port.empty()) return {end};
@@ -51,13 +40,14 @@ std::optional<std::string> OutsideHosts::treatment(const Ip& ip, const End& host
   for (const Uuid& datapath : datapaths) {
     if (const network::Row* const router = network.model().find(catalog::logical_router(), datapath)) {
       if (network.is_address_of_router(datapath, ip)) return std::nullopt;
-      for (const network::RoutingTable::Entry& entry : forwarding_.routing_table(*router).entries()) {
-        const bool leads_there = entry.is_by_source || entry.prefix.contains(ip);
-        if (leads_there && entry.port != nullptr && !entry.next_hop) return std::nullopt;
-        text += leads_there ? 'r' : '-';
+      const network::RoutingTable& table = forwarding_.routing_table(*router);
+      if (table.has_source_route_to_link()) return std::nullopt;
+      for (const network::RoutingTable::Entry* entry : table.containing(ip)) {
+        if (entry->port != nullptr && !entry->next_hop) return std::nullopt;
+        text += entry->row->uuid.text();
       }
     }
-    text += results_on(datapath, ip, forwarding_.rules());
+    text += forwarding_.rules().address_results(datapath, ip);
   }
   return text;
 }
@@ -78,7 +68,7 @@ std::string OutsideHosts::signature_for_host(const Ip& ip, const End& host) cons
   }
   std::string text;
   for (const Uuid& row : rows) text.append(row.bytes.begin(), row.bytes.end());
-  for (const Uuid& datapath : datapaths) text += results_on(datapath, ip, forwarding_.rules());
+  for (const Uuid& datapath : datapaths) text += forwarding_.rules().address_results(datapath, ip);
   if (const std::optional<std::string> key = treatment(ip, host, datapaths)) followed[datapaths][*key] = text;
   return text;
 }

@@ -46,6 +46,7 @@ std::string Probe::text(std::string_view arrow) const {
     return end.port.empty() ? end.ip.text() : end.port + " (" + end.ip.text() + ')';
   };
   if (exchange == Exchange::dhcp) return shown(from) + " DHCP";
+  if (exchange == Exchange::dhcp_renewal) return shown(from) + " DHCP renewal with " + to.ip.text();
   if (exchange == Exchange::dhcpv6) return shown(from) + " DHCPv6";
   if (exchange == Exchange::router_solicitation) return shown(from) + " router solicitation";
   std::string line = shown(from) + ' ' + std::string(arrow) + ' ' + shown(to) + ' ' + service.text();
@@ -53,6 +54,7 @@ std::string Probe::text(std::string_view arrow) const {
   if (via && via->port != service.port) line += " port " + std::to_string(via->port);
   if (!name.empty()) line += (exchange == Exchange::dns_a ? " A " : " AAAA ") + name;
   if (size != 0) line += " size " + std::to_string(size);
+  if (uses_gateways) line += " with static default routes";
   const char* separator = " with ";
   for (const auto& [field, value] : header.unusual(service.protocol))
     line += std::exchange(separator, ", ") + field + ' ' + std::to_string(value);

@@ -1,7 +1,10 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -47,7 +50,7 @@ struct End {
 using Via = network::ServiceAddress;
 
 /// The conversation of a probe. All but the first are those by which a host configures itself.
-enum class Exchange { connection, dhcp, router_solicitation, dhcpv6, dns_a, dns_aaaa };
+enum class Exchange { connection, dhcp, dhcp_renewal, router_solicitation, dhcpv6, dns_a, dns_aaaa };
 
 struct Probe {
   End from;
@@ -60,11 +63,16 @@ struct Probe {
   std::string name = {};  ///< in a DNS query
   /// The positions of the first hops that it is sent through. Empty for all.
   std::vector<std::size_t> first_hops = {};
+  /// The ends use Port::unused_gateway, as guests with static addresses do.
+  bool uses_gateways = false;
+  std::optional<std::uint32_t> answered_syn = {};  ///< of a health check; see Frame::foreign_sequence
 
   /// The address and port that the request is sent to.
   Via destination() const { return via.value_or(Via{to.ip, service.port}); }
   /// False for the multicast by which a host finds its DHCP server or its routers.
-  bool is_unicast() const { return exchange == Exchange::connection || !name.empty(); }
+  bool is_unicast() const {
+    return exchange == Exchange::connection || exchange == Exchange::dhcp_renewal || !name.empty();
+  }
   /// "web/web1 (10.0.1.11) -> db/db1 (10.0.2.21) tcp/5432".
   std::string text(std::string_view arrow) const;
   auto operator<=>(const Probe&) const = default;
@@ -125,6 +133,26 @@ struct Claim {
   auto operator<=>(const Claim&) const = default;
 };
 
+/// The position of a sandbox chassis for each port, by its label, and for each gateway_seat(). Whatever is
+/// missing is not plugged yet, or for gateways on the first chassis.
+using Seats = std::map<std::string, std::size_t>;
+/// Stands for all gateways that are active on a node. No port's label contains a space.
+inline std::string gateway_seat(const std::string& node) {
+  return "gateways of " + node;
+}
+inline std::size_t seat_of(const std::string& name, const Seats& seats) {
+  const auto found = seats.find(name);
+  return found == seats.end() ? 0 : found->second;
+}
+
+/// The nodes on which the ends of a probe may be, and the verdict there.
+struct Placement {
+  std::string source_node;  ///< "" unless the source is a port
+  std::string target_node;  ///< "" unless the request can get to a port
+  std::string text;         ///< "the source on the gateway node n1 and the target on another node"
+  Verdict verdict = Verdict::unknown;
+};
+
 /// One attempt of a probe. Prober::replay() repeats it.
 struct Sent {
   std::size_t first_hop = 0;
@@ -134,6 +162,7 @@ struct Sent {
   Reached reached = Reached::nothing;
   std::string receiver = {};  ///< the port or physical network at which the request arrived
   int mtu = 0;                ///< the least that a sender had to keep to, if that is below the probe's size
+  bool lacks_neighbour = false;  ///< a host asked for an address that nothing on its switch has
 };
 
 /// The base is the attempt that settled the verdict.
@@ -145,7 +174,11 @@ struct Outcome : Sent {
   std::string answer = {};          ///< the payload of the reply, unless the probe is a connection
   std::optional<Path> path = {};    ///< set if it was asked for
   std::vector<Sent> attempts = {};  ///< that the verdict depends on, except repeated arrivals at one receiver
-  std::vector<Sent> unexplained = {};  ///< one of each kind of lost attempt that the rows do not explain
+  std::vector<Sent> unexplained = {};       ///< one of each kind of lost attempt that the rows do not explain
+  std::set<std::string> assumptions = {};   ///< about the hosts, without which an `allow` may not hold
+  std::shared_ptr<const Seats> seats = {};  ///< when it was sent; null if the result cannot depend on them
+  /// Set if their verdicts differ, or if the nodes of the ends are fixed.
+  std::vector<Placement> placements = {};
 };
 
 inline Outcome without_packets(Verdict verdict, std::string reason) {

@@ -55,6 +55,15 @@ std::size_t Sampler::service_class(const Service& service, const PairPath& path)
   return 1 + (first << 2U | static_cast<std::size_t>(service.protocol));
 }
 
+void Sampler::note_closed(const Course& course) {
+  for (const network::Row* const row : course.rows) {
+    if (course.datapaths.contains(row->uuid)) closure_.datapaths.insert(row->uuid);
+    closure_.reaches_host =
+        closure_.reaches_host || (std::ranges::count(course.hosts, row->uuid, &Port::uuid) > 0);
+  }
+  for (const Ending& ending : course.endings) closure_.ends.insert(ending.on);
+}
+
 /// Returns nothing if the request may arrive, or if the result may be undecided.
 std::optional<std::vector<Sampler::Facts>> Sampler::endings_by_first_hop(const Probe& probe,
                                                                          const PairPath& path) {
@@ -72,18 +81,22 @@ std::optional<std::vector<Sampler::Facts>> Sampler::endings_by_first_hop(const P
       const std::size_t tried = std::ranges::any_of(of_any_service.datapaths, tests_services) ? service : 0;
       for (const Ending& ending : of_any_service.endings)
         all[at].push_back(fact(Kind::dead_end, number_of_ending(ending), source, tried));
+      note_closed(of_any_service);
       continue;
     }
     const Course course = analysis_.forwarding.follow(probe, of_any_service.hop, Packets::with_any_header);
     if (!course.is_closed() || !analysis_.unsupported.on(course, probe).empty() ||
         may_pass_as_reply(probe, course, analysis_.variants) ||
+        analysis_.anywhere.meets_other_rule(probe, course) ||
         (probe.service.port == kDnsPort && path.port_tests(probe.service.protocol).varies_dns_source))
       return std::nullopt;
+    note_closed(course);
     // A load balancer can depend on the service too.
     const bool is_alike = of_any_service.destinations.size() == 1;
     for (const Ending& ending : course.endings)
-      all[at].push_back(fact(Kind::drop, number_of_ending(ending),
-                             is_alike && !tests_services(ending.on) ? 0 : service, probe.from.ip.v6 ? 6 : 4));
+      all[at].push_back(
+          fact(Kind::drop, number_of_ending(ending), is_alike && !tests_services(ending.on) ? 0 : service,
+               (static_cast<std::size_t>(probe.header.source_port) * 2) + (probe.from.ip.v6 ? 1 : 0)));
   }
   return all;
 }
@@ -111,13 +124,14 @@ Sampler::Facts Sampler::facts_of_success(const Probe& probe) {
 }
 
 void Sampler::add(const Probe& probe) {
+  closure_.is_closed = false;
   always_sent_.emplace_hint(always_sent_.end(), size(), probe);
   entries_.emplace_back();
   cover_.add({});
 }
 
 void Sampler::add(const Probe& probe, const PairPath& path, Accepts accepts, std::size_t group) {
-  if (accepts == Accepts::nothing || probe.size != 0) return add(probe);
+  if (accepts == Accepts::nothing || probe.size != 0 || probe.uses_gateways) return add(probe);
   Facts facts = facts_of_denial(probe, path, group);
   const bool is_denied = !facts.empty();
   if (!is_denied && accepts == Accepts::any_result) facts = facts_of_success(probe);
@@ -127,15 +141,32 @@ void Sampler::add(const Probe& probe, const PairPath& path, Accepts accepts, std
   cover_.add(facts);
   const Via via = probe.destination();
   entries_.push_back({number_of(probe.from), number_of(probe.to), probe.via ? number_of({"", via.ip}) : 0,
-                      static_cast<std::uint16_t>(via.port), is_denied ? Assumed::denied : Assumed::allowed,
-                      probe.via.has_value(), probe.service});
+                      static_cast<std::uint16_t>(via.port),
+                      static_cast<std::uint16_t>(probe.header.source_port),
+                      is_denied ? Assumed::denied : Assumed::allowed, probe.via.has_value(), probe.service});
+}
+
+void Sampler::add_evasion(std::size_t number, const Probe& probe, const PairPath& path, Accepts accepts,
+                          std::size_t group) {
+  if (always_sent_.contains(number))
+    evasions_[number].push_back(probe);
+  else
+    add(probe, path, accepts, group);
+}
+
+std::vector<Probe> Sampler::evasions_of(std::size_t number) const {
+  const auto found = evasions_.find(number);
+  return found == evasions_.end() ? std::vector<Probe>() : found->second;
 }
 
 Probe Sampler::probe_at(std::size_t number) const {
   const Entry& entry = entries_[number];
   if (entry.assumed == Assumed::nothing) return always_sent_.at(number);
-  return {*ends_[entry.from], *ends_[entry.to], entry.service,
-          entry.has_via ? std::optional(Via{ends_[entry.via]->ip, entry.via_port}) : std::nullopt};
+  return {*ends_[entry.from],
+          *ends_[entry.to],
+          entry.service,
+          entry.has_via ? std::optional(Via{ends_[entry.via]->ip, entry.via_port}) : std::nullopt,
+          {.source_port = entry.source_port}};
 }
 
 /// An outside host can send to every router, and needs only those whose endings it is to confirm.
@@ -212,13 +243,12 @@ Result<> Sampler::choose() {
   if (size() > kMostCandidates) return past_limit("combinations of endpoints and ports", kMostCandidates);
   choices_ = cover_.next();
   if (choices_.size() > kMostProbes) return past_limit("probes", kMostProbes);
-  std::set<std::string> ports;
   for (const Cover::Choice& choice : choices_) {
     const Probe probe = probe_at(choice.item);
-    ports.insert({probe.from.port, probe.to.port});
+    ports_.insert({probe.from.port, probe.to.port});
   }
-  ports.erase("");
-  return ports.size() > kMostProbedPorts ? past_limit("different ports", kMostProbedPorts) : Result<>();
+  ports_.erase("");
+  return ports_.size() > kMostProbedPorts ? past_limit("different ports", kMostProbedPorts) : Result<>();
 }
 
 Result<std::map<std::size_t, Examination>> Sampler::run(Examiner& examiner) {
@@ -226,8 +256,12 @@ Result<std::map<std::size_t, Examination>> Sampler::run(Examiner& examiner) {
   for (; !choices_.empty(); choices_ = cover_.next()) {
     std::vector<Probe> probes;
     probes.reserve(choices_.size());
-    for (const Cover::Choice& choice : choices_) probes.push_back(narrowed(choice));
-    KILN_TRY_ASSIGN(std::vector<Examination> examined, examiner.decide_with_variants(probes));
+    std::map<std::size_t, std::vector<Probe>> evasions;
+    for (const Cover::Choice& choice : choices_) {
+      if (evasions_.contains(choice.item)) evasions[probes.size()] = evasions_.at(choice.item);
+      probes.push_back(narrowed(choice));
+    }
+    KILN_TRY_ASSIGN(std::vector<Examination> examined, examiner.decide_with_variants(probes, evasions));
     for (std::size_t at = 0; at < choices_.size(); ++at) {
       KILN_TRY(learn(choices_[at], examined[at], examiner));
       results.insert_or_assign(choices_[at].item, std::move(examined[at]));

@@ -35,6 +35,14 @@ class Sampler {
   /// The result for a probe that was not sent.
   enum class Assumed : std::uint8_t { nothing, denied, allowed };
 
+  /// Where the rows let the requests of some probes end.
+  struct Closure {
+    bool is_closed = true;          ///< false if one of them must be sent, whatever the others show
+    bool reaches_host = false;      ///< one gets as far as the ACLs of a port
+    std::set<Uuid> datapaths = {};  ///< that they pass
+    std::set<Uuid> ends = {};
+  };
+
   /// Both must outlive this object.
   Sampler(const Analysis& analysis, const Distinctions& distinctions)
       : analysis_(analysis), port_classes_(distinctions) {}
@@ -43,6 +51,15 @@ class Sampler {
   void add(const Probe& probe);
   /// At least one probe of each `group` is sent.
   void add(const Probe& probe, const PairPath& path, Accepts accepts, std::size_t group = 0);
+  /// Adds another way in which the probe with this number may get through. If that probe is always sent, this
+  /// one is a variant that is sent only after a denial.
+  void add_evasion(std::size_t number, const Probe& probe, const PairPath& path, Accepts accepts,
+                   std::size_t group);
+  std::vector<Probe> evasions_of(std::size_t number) const;
+  /// That of the probes that were added since the last call.
+  Closure take_closure() { return std::exchange(closure_, {}); }
+  /// After run(): true if probes have shown all that a probe was assumed to meet.
+  bool is_confirmed(std::size_t number) const { return cover_.is_confirmed(number); }
   std::size_t size() const { return entries_.size(); }
   Probe probe_at(std::size_t number) const;
   /// True once further probes are pointless, because choose() will fail.
@@ -51,6 +68,8 @@ class Sampler {
 
   /// Call it after the last add(). It fails if the probes that must be sent exceed a limit.
   Result<> choose();
+  /// After choose(), the ports at the ends of the first probes.
+  const std::set<std::string>& ports() const { return ports_; }
   /// Returns the results of the probes that were sent, by their numbers.
   Result<std::map<std::size_t, Examination>> run(Examiner& examiner);
 
@@ -73,6 +92,7 @@ class Sampler {
     std::uint32_t to = 0;
     std::uint32_t via = 0;  ///< the address, as an end
     std::uint16_t via_port = 0;
+    std::uint16_t source_port = 0;
     Assumed assumed = Assumed::nothing;
     bool has_via = false;
     Service service = {};
@@ -82,6 +102,7 @@ class Sampler {
   std::uint32_t number_of(const End& end);
   std::size_t service_class(const Service& service, const PairPath& path);
   std::optional<std::vector<Facts>> endings_by_first_hop(const Probe& probe, const PairPath& path);
+  void note_closed(const Course& course);
   Facts facts_of_denial(const Probe& probe, const PairPath& path, std::size_t group);
   Facts facts_of_success(const Probe& probe);
   Probe narrowed(const Cover::Choice& choice);
@@ -91,9 +112,12 @@ class Sampler {
   const Analysis& analysis_;
   PortClasses port_classes_;
   Cover cover_;
+  Closure closure_;
+  std::set<std::string> ports_;
   std::vector<Cover::Choice> choices_;
   std::vector<Entry> entries_;
   std::map<std::size_t, Probe> always_sent_;
+  std::map<std::size_t, std::vector<Probe>> evasions_;
   std::map<End, std::uint32_t> end_numbers_;
   std::vector<const End*> ends_;
   std::map<Ending, std::size_t> endings_;

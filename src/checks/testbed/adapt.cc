@@ -11,6 +11,7 @@
 #include "catalog/catalog.h"
 #include "checks/paths/gateways.h"
 #include "checks/paths/network.h"
+#include "checks/probes/limits.h"
 #include "model/id.h"
 #include "network/ports.h"
 #include "ovsdb/operation.h"
@@ -38,15 +39,14 @@ class Adaptation {
     for (const auto& [uuid, row] : table_in(tables_, "Logical_Switch"))
       adapt_map("Logical_Switch", uuid, row, "other_config");
     for (const network::Row& port : model_.all(catalog::logical_switch_port())) adapt_port(port);
-    for (const auto& [uuid, row] : table_in(tables_, "Load_Balancer"))
-      adapt_map("Load_Balancer", uuid, row, "options");
+    for (const auto& [uuid, row] : table_in(tables_, "Load_Balancer")) adapt_balancer(uuid, row);
     for (const auto& [uuid, row] : table_in(tables_, "QoS"))
       update("QoS", uuid, {{"bandwidth", ovsdb::Value::string_map({})}});
     for (const auto& [uuid, row] : table_in(tables_, "Copp"))
       update("Copp", uuid, {{"meters", ovsdb::Value::string_map({})}});
     for (const auto& [uuid, row] : table_in(tables_, "BFD"))
       changes_.emplace_back(ovsdb::Delete{"BFD", ovsdb::by_uuid(uuid)});
-    add_control_port();
+    add_control_ports();
     return std::move(changes_);
   }
 
@@ -83,12 +83,24 @@ class Adaptation {
              pair.first == "iface-id-ver" || pair.first == "activation-strategy" ||
              pair.first == "affinity_timeout" || pair.first == "ct-zone-limit";
     });
-    for (const char* const key : {"chassis", "requested-chassis"})
-      if (const auto found = after.find(key); found != after.end() && chassis_.any_is_up(found->second))
-        found->second = kSandboxChassis;
+    if (const auto found = after.find("chassis"); found != after.end() && chassis_.any_is_up(found->second))
+      found->second = kSandboxChassis;
+    if (const auto found = after.find("requested-chassis");
+        found != after.end() && chassis_.any_is_up(found->second))
+      after.erase(found);
     if (const auto found = before.find("chassis"); found != before.end() && chassis_.fails(found->second))
       after["chassis"] = kStoppedChassis;
     if (after != before) update(table, uuid, {{name, ovsdb::Value::string_map(after)}});
+  }
+
+  void adapt_balancer(const Uuid& uuid, const ovsdb::Row& row) {
+    adapt_map("Load_Balancer", uuid, row, "options");
+    if (ovsdb::column(row, "health_check").empty()) return;
+    ovsdb::Row copy;
+    for (const char* const name : {"vips", "protocol", "ip_port_mappings", "health_check"})
+      if (!ovsdb::column(row, name).empty()) copy[name] = ovsdb::column(row, name);
+    changes_.emplace_back(ovsdb::Insert{"Load_Balancer", std::move(copy), {}, ""});
+    update("Load_Balancer", uuid, {{"health_check", {}}});
   }
 
   void adapt_port(const network::Row& port) {
@@ -129,15 +141,19 @@ class Adaptation {
     }
   }
 
-  void add_control_port() {
-    const ovsdb::Row port{{"name", kControlInterface}, {"addresses", mac_text(kControlMac)}};
+  void add_control_ports() {
     const ovsdb::Row acl{
         {"direction", "from-lport"}, {"priority", 1}, {"match", "ip4"}, {"action", "reject"}};
-    const ovsdb::Row holder{
-        {"name", kControlInterface}, {"ports", ovsdb::NamedUuid{"port"}}, {"acls", ovsdb::NamedUuid{"acl"}}};
-    changes_.emplace_back(ovsdb::Insert{"Logical_Switch_Port", port, {}, "port"});
     changes_.emplace_back(ovsdb::Insert{"ACL", acl, {}, "acl"});
-    changes_.emplace_back(ovsdb::Insert{"Logical_Switch", holder, {}, ""});
+    changes_.emplace_back(ovsdb::Insert{
+        "Logical_Switch", {{"name", kControlInterface}, {"acls", ovsdb::NamedUuid{"acl"}}}, {}, ""});
+    for (std::size_t position = 0; position < kMostChassis; ++position) {
+      const std::string id = "port" + std::to_string(position);
+      changes_.emplace_back(ovsdb::Insert{"Logical_Switch_Port", {{"name", control_port(position)}}, {}, id});
+      changes_.emplace_back(ovsdb::Mutate{"Logical_Switch",
+                                          {{"name", "==", kControlInterface}},
+                                          {{"ports", "insert", ovsdb::NamedUuid{id}}}});
+    }
   }
 
   const ovsdb::Tables& tables_;
@@ -147,49 +163,6 @@ class Adaptation {
 };
 
 }  // namespace
-
-namespace {
-
-/// A chassis may also be named by a fully qualified host name that begins with the name of its node.
-std::string node_called(const auto& nodes, const std::string& name) {
-  return nodes.contains(name) ? name : name.substr(0, name.find('.'));
-}
-
-}  // namespace
-
-Chassis::Chassis(const Desired& desired, std::set<std::string> down)
-    : down_(std::move(down)), knows_all_(desired.mode() == Mode::hosts) {
-  for (const auto& [name, node] : desired.nodes) {
-    const bool is_chassis = node.stays() && (node.auto_services || node.has("chassis"));
-    nodes_[name] = is_chassis && !node.drained();
-    if (is_chassis) datapaths_.insert(node.integration_datapath());
-  }
-  for (const auto& [name, node] : desired.dead) nodes_[name] = false;
-}
-
-bool Chassis::is_up(const std::string& name) const {
-  const std::string node = node_called(nodes_, name);
-  return !is_stopped(name) && !is_stopped(node) &&
-         (!knows_all_ || (nodes_.contains(node) && nodes_.at(node)));
-}
-
-bool Chassis::fails(const std::string& name) const {
-  const std::string node = node_called(nodes_, name);
-  return (is_stopped(name) || is_stopped(node)) && (!knows_all_ || !nodes_.contains(node) || nodes_.at(node));
-}
-
-bool Chassis::several_may_be_up() const {
-  return !knows_all_ ||
-         std::ranges::count_if(nodes_, [&](const auto& node) { return is_up(node.first); }) > 1;
-}
-
-bool Chassis::is_unknown(const std::string& name) const {
-  return knows_all_ && !is_stopped(name) && !nodes_.contains(node_called(nodes_, name));
-}
-
-bool Chassis::any_is_up(const std::string& names) const {
-  return std::ranges::any_of(split(names, ','), [&](const std::string& name) { return is_up(name); });
-}
 
 std::set<std::string> chassis_named_in(const ovsdb::Tables& tables) {
   std::set<std::string> names;

@@ -7,7 +7,9 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -15,6 +17,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "checks/compare/changed_paths.h"
+#include "checks/packets/monitors.h"
 #include "checks/probes/check_plan.h"
 #include "checks/probes/expand.h"
 #include "checks/run.h"
@@ -144,6 +147,36 @@ void judge_guests(const CheckResult& check, const Desired& desired, const engine
         (report.text.empty() ? "" : "\n") + std::string("the guests were simulated: ") + join(assumed, ", ");
 }
 
+/// In the copy every backend has its service. An apply skips a check whose VIP has none, as for a stopped
+/// guest.
+void judge_backends(const CheckResult& check, const Network& network, const ovsdb::Tables& southbound,
+                    StepReport& report) {
+  if (report.status != StepStatus::done || !check.traffic.expects_allow()) return;
+  std::set<std::tuple<std::string, Via, bool>> offline;  // a port, its address, and whether that is of UDP
+  for (const auto& [uuid, row] : table_in(southbound, "Service_Monitor"))
+    if (const std::string status = text_in(row, "status"); !status.empty() && status != "online")
+      offline.emplace(text_in(row, "logical_port"), backend_of(row, network).destination,
+                      text_in(row, "protocol") == "udp");
+  for (const auto& [probe, outcome] : check.probes)
+    for (const Translation* const vip : network.translations_of(
+             probe.destination().ip, {probe.service.protocol, probe.destination().port})) {
+      const auto is_offline = [&](const Via& backend) {
+        const std::string& mapping = vip->row->entry("ip-port-mappings", backend.host());
+        return offline.contains(
+            {network::read_backend_mapping(mapping).port, backend, vip->protocol == Protocol::udp});
+      };
+      if (vip->is_nat() || vip->row->column("health_check").empty()) continue;
+      if (!southbound.contains("Service_Monitor"))
+        report.text = "it assumes live backends, because the southbound database was not read";
+      if (!std::ranges::all_of(vip->inner, is_offline)) continue;
+      report.status = StepStatus::skipped;
+      report.evidence = Evidence::none;
+      report.text = fmt::format("VIP {} has no live backend: all fail their health checks; see `kiln doctor`",
+                                vip->name);
+      return;
+    }
+}
+
 void add_cause(const CheckResult& check, StepReport& report) {
   const auto failed = std::ranges::find_if(
       check.probes, [&](const ProbeResult& result) { return !check.is_expected(result); });
@@ -226,9 +259,10 @@ void check_deployment(const RunInput& desired, const engine::Unavailable& unavai
   std::vector<std::size_t> positions;
   for (const Copied& copied : for_copy) positions.push_back(copied.position);
   const Duration start = seams.clock.monotonic();
+  LiveRows live;
   const auto run = [&]() -> Result<std::vector<CheckResult>> {
     KILN_TRY(closest_installation("", environment));
-    KILN_TRY_ASSIGN(const LiveRows live, engine::read_live_rows(desired, seams, limits));
+    KILN_TRY_ASSIGN(live, engine::read_live_rows(desired, seams, limits));
     return run_on_copy(desired, positions, live, environment, passed);
   };
   const Result<std::vector<CheckResult>> results = run();
@@ -238,6 +272,8 @@ void check_deployment(const RunInput& desired, const engine::Unavailable& unavai
     take_result(for_copy[at],
                 results ? Result<const CheckResult*>(&(*results)[at]) : std::unexpected(results.error()),
                 desired, unavailable, report);
+    if (results && for_copy[at].purpose == Copied::Purpose::verdict)
+      judge_backends((*results)[at], *passed.network, live.southbound, report);
   }
 }
 

@@ -45,7 +45,7 @@ std::string why_lost(const AffectedGateway& gateway) {
 
 }  // namespace
 
-// The chassis of the stopped nodes keeps their priorities, and reaches the sandbox's chassis by Geneve over
+// The chassis of the stopped nodes keeps their priorities, and reaches the sandbox's chassis by a tunnel over
 // dummy bridges. No further chassis starts unless a stopped node is a candidate for a gateway.
 Outage::Outage(const sandbox::Sandbox& sandbox, ovsdb::Client& southbound, ovsdb::Client& local,
                std::vector<AffectedGateway> gateways)
@@ -73,12 +73,12 @@ Result<> Outage::check_further_chassis(Duration patience) const {
 }
 
 Result<> Outage::start_and_connect(const sandbox::Installation& ovn, const Chassis& chassis) {
-  KILN_TRY_ASSIGN(auto stopped,
-                  sandbox::start_further_chassis(sandbox_, ovn, kStoppedChassis, kStoppedNumber));
+  KILN_TRY_ASSIGN(auto stopped, sandbox::start_further_chassis(sandbox_, ovn, kStoppedChassis, kStoppedNumber,
+                                                               chassis.encap()));
   std::vector<const sandbox::FurtherChassis*> others{&stopped_.emplace(std::move(stopped))};
   if (chassis.several_may_be_up() && std::ranges::any_of(gateways_, has_survivor)) {
-    KILN_TRY_ASSIGN(auto witness,
-                    sandbox::start_further_chassis(sandbox_, ovn, kWitnessChassis, kWitnessNumber));
+    KILN_TRY_ASSIGN(auto witness, sandbox::start_further_chassis(sandbox_, ovn, kWitnessChassis,
+                                                                 kWitnessNumber, chassis.encap()));
     others.push_back(&witness_.emplace(std::move(witness)));
   }
   return sandbox::connect_chassis(sandbox_, others);
@@ -130,11 +130,9 @@ Result<> Outage::read_state() {
       bindings_[text_in(row, "logical_port")] = {owner ? names[*owner] : "",
                                                  ovsdb::column(row, "ha_chassis_group").as_uuid()};
     }
-  KILN_TRY_ASSIGN(
-      const auto tunnels,
-      local_.transact("Open_vSwitch",
-                      {ovsdb::Select{"Interface", {{"type", "==", "geneve"}}, {"options", "bfd_status"}}},
-                      kOutageTimeout));
+  KILN_TRY_ASSIGN(const auto tunnels,
+                  local_.transact("Open_vSwitch", {ovsdb::Select{"Interface", {}, {"options", "bfd_status"}}},
+                                  kOutageTimeout));
   has_bfd_with_.clear();
   for (const ovsdb::Row& row : tunnels[0].rows)
     has_bfd_with_[option_in(row, "remote_ip")] = ovsdb::column(row, "bfd_status").at("state") == "up";

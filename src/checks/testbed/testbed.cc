@@ -21,25 +21,16 @@
 #include "base/seams.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "checks/packets/flow_edits.h"
-#include "checks/paths/first_hop.h"
 #include "checks/paths/gateways.h"
 #include "checks/probes/probe.h"
 #include "checks/testbed/outage.h"
 #include "model/id.h"
-#include "network/frame.h"
 #include "network/rules.h"
 #include "ovsdb/deadline.h"
 #include "ovsdb/operation.h"
-#include "resources/ovs/rows.h"
-#include "transport/process.h"
 
 namespace kiln::checks {
 namespace {
-
-constexpr Duration kDaemonTimeout = std::chrono::minutes(15);
-constexpr const char* kLoopInterface = "kiln test loop";
-constexpr int kLargestMtu = 9216;
 
 /// Each plugged port takes one descriptor in kiln and one in ovs-vswitchd, which inherits the limit.
 void allow_many_sockets() {
@@ -48,12 +39,6 @@ void allow_many_sockets() {
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= kWanted) return;
   limit.rlim_cur = std::min(limit.rlim_max, kWanted);
   ::setrlimit(RLIMIT_NOFILE, &limit);
-}
-
-Result<std::vector<ovsdb::Row>> select_rows(ovsdb::Client& client, const char* database,
-                                            ovsdb::Select select) {
-  KILN_TRY_ASSIGN(auto results, client.transact(database, {std::move(select)}, kDaemonTimeout));
-  return std::move(results.front().rows);
 }
 
 /// If Open vSwitch refuses one flow, ovn-controller sends all of them again, for ever.
@@ -74,6 +59,14 @@ Result<ovsdb::Tables> read_everything(ovsdb::Client& northbound) {
   for (const auto& [name, columns] : schema.tables) all[name] = {};
   KILN_TRY_ASSIGN(ovsdb::Snapshot snapshot, northbound.read("OVN_Northbound", all, kDaemonTimeout));
   return std::move(snapshot.tables);
+}
+
+/// The node that the sandbox's own chassis is equipped like. All gateways start there.
+std::string first_node(const Network& network, const Chassis& chassis) {
+  for (const network::Row& router : network.model().all(catalog::logical_router()))
+    for (const network::Gateway& gateway : gateways_of(network.model(), router))
+      if (std::string node = active_node(gateway, chassis); !node.empty()) return node;
+  return chassis.hosts().empty() ? "" : chassis.hosts().front();
 }
 
 /// The routes, policies and NAT rules that need a port or a gateway which the sandbox does not have.
@@ -103,7 +96,7 @@ void add_rows_of_incomplete_routers(const network::Model& model, std::vector<hea
 Testbed::Testbed(const Content& content, TestbedOptions options, ovsdb::Tables expected)
     : content_(content),
       options_(std::move(options)),
-      chassis_(content.desired, options_.down),
+      chassis_(content.desired, options_.down, content.live),
       expected_(std::make_shared<const Network>(std::move(expected), content.desired)),
       network_(expected_) {}
 
@@ -118,7 +111,7 @@ Result<> Testbed::start() {
   allow_many_sockets();
   options_.progress("starting OVN " + version());
   KILN_TRY_ASSIGN(sandbox::TemporarySandbox started,
-                  sandbox::start_temporary(options_.ovn, options_.environment));
+                  sandbox::start_temporary(options_.ovn, options_.environment, chassis_.encap()));
   running_.emplace(std::move(started));
   Result<> loaded = connect();
   if (loaded) loaded = load();
@@ -129,19 +122,13 @@ Result<> Testbed::start() {
 Result<> Testbed::connect() {
   KILN_TRY_ASSIGN(northbound_, ovsdb::Client::connect(box().socket(Database::northbound), kDaemonTimeout));
   KILN_TRY_ASSIGN(southbound_, ovsdb::Client::connect(box().socket(Database::southbound), kDaemonTimeout));
-  KILN_TRY_ASSIGN(local_, ovsdb::Client::connect(box().socket(Database::open_vswitch), kDaemonTimeout));
   KILN_TRY_ASSIGN(sandbox::Control northd, sandbox::Control::connect(box(), "ovn-northd"));
-  KILN_TRY_ASSIGN(sandbox::Control controller, sandbox::Control::connect(box(), "ovn-controller"));
-  KILN_TRY_ASSIGN(vswitchd_, sandbox::Control::connect(box(), "ovs-vswitchd"));
-  wire_.emplace(*vswitchd_);
   // Otherwise only the first of several bad rows is logged.
   KILN_TRY(northd.call("vlog/disable-rate-limit"));
-  KILN_TRY(controller.call("vlog/disable-rate-limit"));
-  // ovn-controller then receives all flows at once, and not switch by switch.
-  const ovsdb::Mutation monitor_all{"external_ids", "insert",
-                                    ovsdb::Value::string_map({{"ovn-monitor-all", "true"}})};
-  KILN_TRY(
-      local_->transact("Open_vSwitch", {ovsdb::Mutate{"Open_vSwitch", {}, {monitor_all}}}, kDaemonTimeout));
+  KILN_TRY_ASSIGN(
+      running_chassis_.emplace_back(),
+      SandboxChassis::connect(box(), {}, options_.ovn,
+                              {kSandboxChassis, 0, chassis_.equipment_of(first_node(network(), chassis_))}));
   // ovn-northd would recompute its flows after every transaction.
   return signal_northd(SIGSTOP);
 }
@@ -168,10 +155,12 @@ Result<> Testbed::load() {
           affected_gateways(network::Model(rows::Overlay(tables)), chassis_);
       !gateways.empty()) {
     options_.progress("starting the chassis that will fail");
-    outage.emplace(box(), *southbound_, *local_, std::move(gateways));
+    outage.emplace(box(), *southbound_, running_chassis_.front()->database(), std::move(gateways));
+    has_underlay_ = true;
     KILN_TRY(outage->start_chassis(options_.ovn, chassis_));
   }
   KILN_TRY(compile(tables));
+  KILN_TRY(take_monitors());
   if (!have_same_rows(tables, expected_->tables()))
     network_ = std::make_shared<const Network>(std::move(tables), content_.desired);
   if (!outage) return {};
@@ -180,8 +169,7 @@ Result<> Testbed::load() {
   return {};
 }
 
-/// Runs ovn-northd once, and adds the addresses that it allocated to `tables`. It stays paused afterwards, so
-/// the backends of health checks count as online.
+/// Runs ovn-northd once, and adds the addresses that it allocated to `tables`. It stays paused afterwards.
 Result<> Testbed::compile(ovsdb::Tables& tables) {
   options_.progress("waiting for ovn-northd");
   ovsdb::Transaction changes = adapt_to_sandbox(tables, chassis_);
@@ -208,6 +196,23 @@ Result<> Testbed::compile(ovsdb::Tables& tables) {
   return signal_northd(SIGSTOP);
 }
 
+/// ovn-controller would otherwise send health checks all the time.
+Result<> Testbed::take_monitors() {
+  KILN_TRY_ASSIGN(auto results, southbound_->transact("OVN_Southbound",
+                                                      {ovsdb::Select{"Service_Monitor", {}, {}},
+                                                       ovsdb::Delete{"Service_Monitor", {}}},
+                                                      kDaemonTimeout));
+  monitors_ = std::move(results.front().rows);
+  return {};
+}
+
+Result<> Testbed::check() const {
+  KILN_TRY(box().check());
+  for (const auto& chassis : running_chassis_)
+    if (chassis != nullptr && chassis->number() != 0) KILN_TRY(chassis->files().check());
+  return {};
+}
+
 std::string Testbed::why_unbound(const Port& port) const {
   if (chassis_.is_stopped(port.node)) return port.label + " is on " + port.node + ", which is down";
   const network::Model& model = network().model();
@@ -228,158 +233,33 @@ std::string Testbed::why_unbound(const Port& port) const {
   return port.label + " can be bound only by chassis " + wanted + ", which is down or is not a node";
 }
 
-std::string Testbed::management_socket(const std::string& bridge) const {
-  return box().directory + '/' + bridge + ".mgmt";
-}
-
-Wire::Device Testbed::add_interface(const std::string& bridge, const std::string& iface_id,
-                                    ovsdb::Transaction& changes) {
-  const std::string name = fmt::format("p{}", ++interfaces_);
-  Wire::Device device{name, management_socket(bridge), box().directory + '/' + name + ".pcap"};
-  ovsdb::Row interface{{"name", name},
-                       {"type", "dummy"},
-                       {"mtu_request", kLargestMtu},
-                       {"options", ovsdb::Value::string_map({{"tx_pcap", device.capture}})}};
-  if (!iface_id.empty()) interface["external_ids"] = ovsdb::Value::string_map({{"iface-id", iface_id}});
-  changes.emplace_back(ovsdb::Insert{"Interface", std::move(interface), {}, name + "i"});
-  changes.emplace_back(
-      ovsdb::Insert{"Port", {{"name", name}, {"interfaces", ovsdb::NamedUuid{name + "i"}}}, {}, name});
-  changes.emplace_back(
-      ovsdb::Mutate{"Bridge", {{"name", "==", bridge}}, {{"ports", "insert", ovsdb::NamedUuid{name}}}});
-  return device;
-}
-
-/// Adds the control port, and a bridge with one outside host for each physical network.
-void Testbed::add_chassis_ports(ovsdb::Transaction& changes, Devices& devices) {
-  devices[kControlInterface] = add_interface(resources::kIntegrationBridge, kControlInterface, changes);
-  loop_name_ = (devices[kLoopInterface] = add_interface(resources::kIntegrationBridge, "", changes)).name;
-  std::set<std::string> physnets;
-  for (const auto& [uuid, each] : network().switches())
-    for (const Localnet& localnet : each.localnets)
-      if (!localnet.physnet.empty() && localnet.physnet.find_first_of(",:") == std::string::npos)
-        physnets.insert(localnet.physnet);
-  std::vector<std::string> mappings;
-  for (const std::string& physnet : physnets) {
-    const std::string bridge = fmt::format("physnet{}", mappings.size() + 1);
-    changes.emplace_back(ovsdb::Insert{"Bridge", {{"name", bridge}, {"datapath_type", "dummy"}}, {}, bridge});
-    changes.emplace_back(
-        ovsdb::Mutate{"Open_vSwitch", {}, {{"bridges", "insert", ovsdb::NamedUuid{bridge}}}});
-    devices[outside_interface(physnet)] = add_interface(bridge, "", changes);
-    mappings.push_back(physnet + ':' + bridge);
-  }
-  const ovsdb::Value settings = ovsdb::Value::string_map({{"ovn-bridge-mappings", join(mappings, ",")}});
-  if (!mappings.empty())
-    changes.emplace_back(ovsdb::Mutate{"Open_vSwitch", {}, {{"external_ids", "insert", settings}}});
-}
-
-Result<> Testbed::plug(const std::set<std::string>& labels) {
-  const bool is_first = interfaces_ == 0;
-  ovsdb::Transaction changes;
-  Devices devices;
-  if (is_first) add_chassis_ports(changes, devices);
-  std::set<Uuid> covered;
-  const auto attach = [&](const Port& port) {
-    if (!port.parents.empty() || wire_->has(port.label) || devices.contains(port.label) ||
-        !why_unbound(port).empty())
-      return;
-    devices[port.label] = add_interface(resources::kIntegrationBridge, port.name, changes);
-    covered.insert(port.on);
-    for (const RouterLink& link : network().switches().at(port.on).routers)
-      if (option_in(network().table("Logical_Router").at(link.router), "chassis").empty())
-        covered.insert(link.router);
-    if (text_in(network().table("Logical_Switch_Port").at(port.uuid), "type") != "localport")
-      to_bind_.insert(port.name);
-  };
-  for (const std::string& label : labels) attach(network().ports().at(label));
-  // ovn-controller parses only the flows of switches that its ports reach through distributed routers.
-  const auto is_covered = [&](const Uuid& uuid) {
-    return covered.contains(uuid) ||
-           std::ranges::any_of(network().switches().at(uuid).routers,
-                               [&](const RouterLink& link) { return covered.contains(link.router); });
-  };
-  for (const auto& [label, port] : network().ports())
-    if (is_first && !is_covered(port.on)) attach(port);
-  if (changes.empty()) return {};
-
-  options_.progress("waiting for ovn-controller");
-  changes.emplace_back(ovsdb::Mutate{"Open_vSwitch", {}, {{"next_cfg", "+=", 1}}});
-  KILN_TRY(local_->transact("Open_vSwitch", changes, kDaemonTimeout));
-  KILN_TRY(wait_for_vswitchd());
-
-  KILN_TRY(settle());
-  KILN_TRY(edit_groups());
-  KILN_TRY(connect_wire(std::move(devices)));
-  KILN_TRY(forget_flows());
-  return wire_->drain([](const std::string&, const Frame&) {});
-}
-
-Result<> Testbed::connect_wire(Devices devices) {
-  KILN_TRY_ASSIGN(const auto rows,
-                  select_rows(*local_, "Open_vSwitch", {"Interface", {}, {"name", "ofport"}}));
-  std::map<std::string, std::int64_t> ofports;
-  for (const ovsdb::Row& row : rows)
-    ofports[text_in(row, "name")] = ovsdb::column(row, "ofport").as_integer().value_or(0);
-  for (auto& [interface, device] : devices) {
-    if (ofports[device.name] <= 0)
-      return fail(ErrorCode::failed, "the sandbox's switch did not add an interface for " + interface);
-    device.ofport = static_cast<std::uint32_t>(ofports[device.name]);
-    KILN_TRY(wire_->connect(interface, device));
-  }
-  wire_->reflect(kLoopInterface);
+Result<> Testbed::call_switches(const std::string& command) {
+  for (const auto& chassis : running_chassis_) KILN_TRY(chassis->vswitchd().send(command, {}));
+  for (const auto& chassis : running_chassis_) KILN_TRY(chassis->vswitchd().receive(command));
   return {};
 }
 
-Result<std::string> Testbed::ofctl(const std::string& command, const std::string& argument,
-                                   const std::string& input) const {
-  std::vector<std::string> words{options_.ovn.programs.at("ovs-ofctl"), "--protocols=OpenFlow15", command,
-                                 "unix:" + management_socket(resources::kIntegrationBridge)};
-  if (!argument.empty()) words.push_back(argument);
-  KILN_TRY_ASSIGN(transport::Ended ended, transport::run_process(words, input, kDaemonTimeout));
-  if (ended.exit_code != 0) return fail(ErrorCode::failed, std::string(trim(ended.errors)));
-  return std::move(ended.output);
-}
-
-/// The groups choose by a hash that the attempts control.
-Result<> Testbed::edit_groups() const {
-  KILN_TRY_ASSIGN(const std::string dumped, ofctl("dump-groups", ""));
-  if (const std::string groups = groups_with_own_hash(dumped); !groups.empty())
-    KILN_TRY(ofctl("mod-group", "-", groups));
-  return {};
-}
-
-Result<> Testbed::shorten_traces() const {
-  KILN_TRY(ofctl("add-flows", "-", flows_that_end_traces()));
+Result<> Testbed::shorten_traces() {
+  for (const auto& chassis : running_chassis_) KILN_TRY(chassis->shorten_traces());
   return {};
 }
 
 Result<> Testbed::split_paths(bool split) {
   if (std::exchange(is_split_, split) == split) return {};
-  if (split) {
-    KILN_TRY_ASSIGN(const std::string dumped, ofctl("dump-flows", "table=65"));
-    KILN_TRY(ofctl("add-flows", "-", looped_patch_flows(dumped, loop_name_)));
-  } else {
-    KILN_TRY(ofctl("del-flows", fmt::format("cookie={}/-1", kLoopCookie)));
-  }
+  for (const auto& chassis : running_chassis_) KILN_TRY(chassis->split_paths(split));
   return forget_flows();
 }
 
 Result<> Testbed::skip_dns_lookups(bool skip) {
   if (std::exchange(skips_lookups_, skip) == skip) return {};
-  if (skip) {
-    KILN_TRY_ASSIGN(const std::string queries, ofctl("dump-flows", "udp,tp_dst=53"));
-    KILN_TRY_ASSIGN(const std::string answers, ofctl("dump-flows", "udp,tp_src=53"));
-    KILN_TRY(ofctl("add-flows", "-", flows_without_lookup(queries + answers)));
-  } else {
-    KILN_TRY(ofctl("del-flows", fmt::format("cookie={}/-1", kLookupCookie)));
-  }
+  for (const auto& chassis : running_chassis_) KILN_TRY(chassis->skip_dns_lookups(skip));
   return forget_flows();
 }
 
 Result<> Testbed::use_exact_flows(bool exact) {
-  if (wire_->uses_datapath() == exact) return {};
-  wire_->use_datapath(exact);
-  KILN_TRY(vswitchd_->call(exact ? "upcall/disable-megaflows" : "upcall/enable-megaflows"));
-  return {};
+  if (wire_.uses_datapath() == exact) return {};
+  wire_.use_datapath(exact);
+  return call_switches(exact ? "upcall/disable-megaflows" : "upcall/enable-megaflows");
 }
 
 Result<> Testbed::forget_neighbours(const std::set<Ip>& addresses) {
@@ -422,44 +302,46 @@ Result<> Testbed::wait_for_northd() {
 }
 
 Result<> Testbed::wait_for_vswitchd() {
-  return wait_until("ovs-vswitchd", [&]() -> Result<bool> {
-    KILN_TRY_ASSIGN(const auto root,
-                    select_rows(*local_, "Open_vSwitch", {"Open_vSwitch", {}, {"cur_cfg", "next_cfg"}}));
-    KILN_TRY_ASSIGN(const auto pending,
-                    select_rows(*local_, "Open_vSwitch", {"Interface", {{"ofport", "==", {}}}, {"_uuid"}}));
-    return pending.empty() && ovsdb::column(root.at(0), "cur_cfg") == ovsdb::column(root.at(0), "next_cfg");
-  });
+  for (const auto& chassis : running_chassis_)
+    KILN_TRY(wait_until("ovs-vswitchd", [&] { return chassis->is_configured(); }));
+  return {};
+}
+
+Result<> Testbed::synchronise() {
+  KILN_TRY(southbound_->transact(
+      "OVN_Southbound", {ovsdb::Update{"SB_Global", {}, {{"nb_cfg", ++sequence_}}}}, kDaemonTimeout));
+  KILN_TRY(wait_until("ovn-controller", [&]() -> Result<bool> {
+    KILN_TRY_ASSIGN(const auto rows,
+                    select_rows(*southbound_, "OVN_Southbound",
+                                {"Chassis_Private", {{"nb_cfg", "==", sequence_}}, {"name"}}));
+    return std::ranges::all_of(running_chassis_, [&](const auto& chassis) {
+      return std::ranges::any_of(
+          rows, [&](const ovsdb::Row& row) { return text_in(row, "name") == chassis->name(); });
+    });
+  }));
+  return wait_for_vswitchd();
 }
 
 /// Binding a gateway or a localnet port takes ovn-controller several passes through the databases. The
-/// chassis is ready when two further complete passes have bound nothing and added no interface.
+/// chassis are ready when two further complete passes have bound nothing and added no interface.
 Result<> Testbed::settle() {
-  std::pair<std::set<std::string>, std::size_t> last;
+  std::pair<std::map<std::string, ovsdb::Value>, std::size_t> last;
   for (int unchanged = 0; unchanged < 2;) {
-    KILN_TRY(southbound_->transact(
-        "OVN_Southbound", {ovsdb::Update{"SB_Global", {}, {{"nb_cfg", ++sequence_}}}}, kDaemonTimeout));
-    KILN_TRY(wait_until("ovn-controller", [&]() -> Result<bool> {
-      KILN_TRY_ASSIGN(const auto rows,
-                      select_rows(*southbound_, "OVN_Southbound",
-                                  {"Chassis_Private",
-                                   {{"name", "==", kSandboxChassis}, {"nb_cfg", "==", sequence_}},
-                                   {"_uuid"}}));
-      return !rows.empty();
-    }));
-    KILN_TRY(wait_for_vswitchd());
+    KILN_TRY(synchronise());
     KILN_TRY_ASSIGN(const auto bound,
                     select_rows(*southbound_, "OVN_Southbound",
-                                {"Port_Binding", {{"chassis", "!=", {}}}, {"logical_port"}}));
-    KILN_TRY_ASSIGN(const auto interfaces,
-                    select_rows(*local_, "Open_vSwitch", {"Interface", {}, {"_uuid"}}));
-    std::pair<std::set<std::string>, std::size_t> now{{}, interfaces.size()};
-    for (const ovsdb::Row& row : bound) now.first.insert(text_in(row, "logical_port"));
+                                {"Port_Binding", {{"chassis", "!=", {}}}, {"logical_port", "chassis"}}));
+    decltype(last) now;
+    for (const ovsdb::Row& row : bound)
+      now.first[text_in(row, "logical_port")] = ovsdb::column(row, "chassis");
+    for (const auto& chassis : running_chassis_) {
+      KILN_TRY_ASSIGN(const auto interfaces,
+                      select_rows(chassis->database(), "Open_vSwitch", {"Interface", {}, {"_uuid"}}));
+      now.second += interfaces.size();
+    }
     unchanged = now == last ? unchanged + 1 : 0;
     last = std::move(now);
   }
-  for (const std::string& name : to_bind_)
-    if (!last.first.contains(name))
-      return fail(ErrorCode::failed, "the sandbox's ovn-controller did not bind the port " + name);
   return {};
 }
 
@@ -472,7 +354,8 @@ Result<> Testbed::wait_until(const std::string& daemon, const std::function<Resu
     if (ready && *ready) return {};
     KILN_TRY(check());
     if (!ready) return std::unexpected(ready.error());
-    if (++polls % kPollsPerLogCheck == 0) KILN_TRY(check_flows_are_accepted(box()));
+    if (++polls % kPollsPerLogCheck == 0)
+      for (const auto& chassis : running_chassis_) KILN_TRY(check_flows_are_accepted(chassis->files()));
     if (deadline.left() == Duration{0})
       return fail(ErrorCode::timed_out, "timed out waiting for the sandbox's " + daemon);
     std::this_thread::sleep_for(pause);
@@ -480,9 +363,11 @@ Result<> Testbed::wait_until(const std::string& daemon, const std::function<Resu
 }
 
 Result<std::vector<health::RejectedRow>> Testbed::rejected_rows() const {
+  std::vector<std::string> files{box().log("ovn-northd")};
+  for (const auto& chassis : running_chassis_) files.push_back(chassis->files().log("ovn-controller"));
   std::vector<std::string> lines;
-  for (const char* const daemon : {"ovn-northd", "ovn-controller"}) {
-    KILN_TRY_ASSIGN(const std::string log, SystemFileIo().read(box().log(daemon)));
+  for (const std::string& file : files) {
+    KILN_TRY_ASSIGN(const std::string log, SystemFileIo().read(file));
     for (std::string& line : split(log, '\n')) lines.push_back(std::move(line));
   }
   std::vector<health::RejectedRow> rows = not_applied_;
@@ -494,19 +379,21 @@ Result<std::vector<health::RejectedRow>> Testbed::rejected_rows() const {
 }
 
 Result<bool> Testbed::hit_recirculation_limit() {
-  KILN_TRY_ASSIGN(const std::string count,
-                  vswitchd_->call("coverage/read-counter", {"datapath_drop_recirc_error"}));
-  return std::exchange(recirculation_drops_, count) != count;
+  bool has_hit = false;
+  for (const auto& chassis : running_chassis_) {
+    KILN_TRY_ASSIGN(const bool is_hit, chassis->hit_recirculation_limit());
+    has_hit = has_hit || is_hit;
+  }
+  return has_hit;
 }
 
 Result<> Testbed::forget_flows() {
-  KILN_TRY(vswitchd_->call("revalidator/purge"));
+  KILN_TRY(purge_flows());
   return forget_connections();
 }
 
 Result<> Testbed::forget_connections() {
-  KILN_TRY(vswitchd_->call("dpctl/flush-conntrack"));
-  return {};
+  return call_switches("dpctl/flush-conntrack");
 }
 
 }  // namespace kiln::checks

@@ -16,6 +16,7 @@
 #include "checks/progress.h"
 #include "checks/testbed/adapt.h"
 #include "checks/testbed/load_rows.h"
+#include "checks/testbed/sandbox_chassis.h"
 #include "health/rejected_rows.h"
 #include "model/spec.h"
 #include "ovsdb/client.h"
@@ -44,7 +45,8 @@ struct Content {
   bool apply = true;               ///< `desired` is applied on top
 };
 
-/// A temporary sandbox that holds a set of logical networks, with interfaces for the ports under test.
+/// A temporary sandbox that holds a set of logical networks, with interfaces for the ports under test. It
+/// starts with one chassis, and gets more when probes need them.
 class Testbed {
  public:
   /// Starts no process. What `content` refers to must outlive the testbed.
@@ -63,44 +65,64 @@ class Testbed {
   bool is_exhaustive() const { return options_.is_exhaustive; }
   const Chassis& chassis() const { return chassis_; }
   const Failover& failover() const { return failover_; }
-  Wire& wire() { return *wire_; }
+  Wire& wire() { return wire_; }
   ovsdb::Client& southbound() { return *southbound_; }
-  sandbox::Control& vswitchd() { return *vswitchd_; }
+  const std::vector<std::unique_ptr<SandboxChassis>>& running_chassis() const { return running_chassis_; }
+  /// Starts another chassis, and connects it to the underlay.
+  Result<> add_chassis(const Equipment& equipment);
+  /// The rows of Service_Monitor that ovn-northd has created. The southbound database no longer has them.
+  const std::vector<ovsdb::Row>& monitors() const { return monitors_; }
 
   /// Why no chassis that is up can bind the port, or "".
   std::string why_unbound(const Port& port) const;
-  /// Connects the ports with these labels, except unbound ones, and returns once their flows are installed.
+  /// False also for a virtual port, whose parents have its addresses.
+  bool can_plug(const Port& port) const { return port.parents.empty() && why_unbound(port).empty(); }
+  /// Where the ports and gateways are after the next plug().
+  const Seats& seats() const { return seats_; }
+  void assign(const Seats& seats);
+  /// The first plug() also connects these ports. Each further one makes ovn-controller compute many flows
+  /// again.
+  void expect(const std::set<std::string>& labels) { expected_ports_.insert(labels.begin(), labels.end()); }
+  /// Carries out assign(), connects the other ports with these labels to the first chassis, and returns once
+  /// their flows are installed. It leaves out unbound ports.
   Result<> plug(const std::set<std::string>& labels);
+  /// How often plug() has moved something. The routers then forget their neighbours, and so should the hosts.
+  int moves() const { return moves_; }
   /// The rows that could not be applied, and those that the daemons complained about. Call plug() first.
   Result<std::vector<health::RejectedRow>> rejected_rows() const;
   /// Empties connection tracking.
   Result<> forget_connections();
-  /// Empties that and the datapath's flow cache.
+  /// Empties the datapath's flow cache.
+  Result<> purge_flows() { return call_switches("revalidator/purge"); }
+  /// Empties both.
   Result<> forget_flows();
   /// Makes the routers resolve these addresses again.
   Result<> forget_neighbours(const std::set<Ip>& addresses);
   /// True if a router has a MAC binding that no earlier call has seen. Call settle() first.
   Result<bool> has_new_neighbours();
+  /// Returns when each ovn-controller has made a complete pass through the databases.
+  Result<> synchronise();
   /// Returns when ovn-controller has nothing left to do.
   Result<> settle();
-  /// True if the datapath has dropped a packet for too many passes through connection tracking since the
-  /// last call.
+  /// This and the next three act on every chassis: see SandboxChassis.
   Result<bool> hit_recirculation_limit();
-  /// Avoids those drops, at the cost of speed: see looped_patch_flows().
   Result<> split_paths(bool split);
-  /// Installs or removes flows_without_lookup(), for the switches that have flows now.
   Result<> skip_dns_lookups(bool skip);
-  /// Installs flows_that_end_traces().
-  Result<> shorten_traces() const;
+  Result<> shorten_traces();
   /// A flow in the datapath that matches all fields can be traced as one packet.
   Result<> use_exact_flows(bool exact);
   /// True if no chassis that is up can be the gateway of this router.
   bool lacks_gateway(const Uuid& router) const;
   /// Fails if a daemon has died.
-  Result<> check() const { return box().check(); }
+  Result<> check() const;
 
  private:
-  using Devices = std::map<std::string, Wire::Device>;  ///< by the name of the interface on the wire
+  /// The southbound rows that say where the gateways of one node are.
+  struct GatewayRows {
+    std::set<Uuid> members = {};       ///< in HA_Chassis
+    std::set<Uuid> bindings = {};      ///< of gateway routers
+    std::set<std::string> ports = {};  ///< the logical ports that the chassis claims
+  };
 
   Testbed(const Content& content, TestbedOptions options, ovsdb::Tables expected);
 
@@ -109,15 +131,19 @@ class Testbed {
   Result<> signal_northd(int signal) const;
   Result<> load();
   Result<> compile(ovsdb::Tables& tables);
-  void add_chassis_ports(ovsdb::Transaction& changes, Devices& devices);
-  Wire::Device add_interface(const std::string& bridge, const std::string& iface_id,
-                             ovsdb::Transaction& changes);
-  std::string management_socket(const std::string& bridge) const;
-  /// Runs ovs-ofctl for the integration bridge.
-  Result<std::string> ofctl(const std::string& command, const std::string& argument,
-                            const std::string& input = "") const;
-  Result<> connect_wire(Devices devices);
-  Result<> edit_groups() const;
+  Result<> take_monitors();
+  Result<> call_switches(const std::string& command);
+  // These are in seating.cc.
+  Result<> join_underlay(SandboxChassis& added);
+  Result<> find_gateway_rows();
+  void cover_all_switches();
+  Result<bool> release_moved();
+  Result<bool> commit();
+  Result<> move_gateways();
+  Result<> forget_places();
+  void announce_gateways();
+  Result<> connect_wire();
+  Result<std::string> first_misplaced();
   Result<> wait_for_northd();
   Result<> wait_for_vswitchd();
   Result<> wait_until(const std::string& daemon, const std::function<Result<bool>()>& is_ready) const;
@@ -128,18 +154,20 @@ class Testbed {
   Chassis chassis_;
   std::unique_ptr<ovsdb::Client> northbound_;
   std::unique_ptr<ovsdb::Client> southbound_;
-  std::unique_ptr<ovsdb::Client> local_;
-  std::optional<sandbox::Control> vswitchd_;
+  std::vector<std::unique_ptr<SandboxChassis>> running_chassis_;
   std::shared_ptr<const Network> expected_;
   std::shared_ptr<const Network> network_;
   std::vector<health::RejectedRow> not_applied_;
   Failover failover_;
-  std::optional<Wire> wire_;
-  std::set<std::string> to_bind_;  ///< the plugged ports that the chassis must bind
+  Wire wire_;
+  Seats seats_;
+  std::set<std::string> expected_ports_;
+  Seats plugged_;                                                   ///< what plug() has made of them
+  std::optional<std::map<std::string, GatewayRows>> gateway_rows_;  ///< by gateway_seat()
+  std::vector<ovsdb::Row> monitors_;
   std::set<std::pair<std::string, std::string>> seen_neighbours_;  ///< a router port and an address
-  int interfaces_ = 0;
-  std::string loop_name_;  ///< of the loop interface in Open vSwitch
-  std::string recirculation_drops_ = "0\n";
+  int moves_ = 0;
+  bool has_underlay_ = false;
   bool is_split_ = false;
   bool skips_lookups_ = false;
   int sequence_ = 2;  ///< `nb_cfg`; the sandbox starts with 1

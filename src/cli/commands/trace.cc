@@ -8,6 +8,7 @@
 #include "checks/run.h"
 #include "checks/testbed/load_rows.h"
 #include "checks/testbed/testbed.h"
+#include "checks/trace.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/sandbox_target.h"
@@ -50,8 +51,9 @@ ExitCode run_trace(const Arguments& arguments, World& world, Screen& screen) {
   const auto testbed =
       testbed_for_trace(desired, simulated ? *simulated : desired, arguments, world, screen, live);
   if (!testbed) return screen.fail(ExitCode::failed, testbed.error().text());
-  const Result<checks::ProbeResult> result =
-      checks::trace(arguments.operands[0], arguments.operands[1], *service, **testbed);
+  const Result<checks::Trace> result = checks::trace(
+      arguments.operands[0], arguments.operands[1], *service,
+      arguments.ipv4 == arguments.ipv6 ? std::nullopt : std::optional(arguments.ipv6), **testbed);
   if (!result)
     return screen.fail(result.error().code() == ErrorCode::not_found ? ExitCode::usage : ExitCode::failed,
                        result.error().text());
@@ -79,16 +81,17 @@ CommandSpec trace_command() {
           "FROM and TO are a port such as db/db1, a workload or an IP address. SERVICE is tcp/PORT, udp/PORT "
           "or icmp.\n\n"
           "Sends a request and its reply through a temporary OVN on this machine, and lists the switches, "
-          "ACLs, "
-          "routers, routes, NAT rules and load balancers that they pass. Exits with 0 whether the connection "
-          "is "
-          "allowed or denied, and with 1 if kiln cannot decide.",
+          "ACLs, routers, routes, NAT rules and load balancers that they pass. It also tries the other "
+          "addresses that a check between FROM and TO covers, and shows each verdict that differs. Exits "
+          "with 0 whether the first connection is allowed or denied, and with 1 if kiln cannot decide it.",
       .example = "kiln trace web/web1 db/db1 tcp/5432",
       .takes_file = true,
       .options = {{"--live", "", "use a copy of the live northbound database instead of the configuration",
                    &Arguments::live},
                   {"--sandbox", "", "like --live, with the northbound database of the local sandbox",
                    &Arguments::sandbox},
+                  {"-4,--ipv4", "", "try only IPv4 addresses", &Arguments::ipv4},
+                  {"-6,--ipv6", "", "try only IPv6 addresses", &Arguments::ipv6},
                   kDown,
                   kOvn,
                   kRevision,

@@ -210,9 +210,15 @@ class InterfaceTrial {
       if (answers->count > 0) ++answered_requests_;
       if (!answers->is_lost()) continue;
       const std::string& flow = answers->dropping_flow;
-      // Table 65 has the output to the interface.
+      const bool is_logical = flow.contains("cookie 0x") && !flow.starts_with("table 0:");
+      if (is_logical && !answers->output_table) {
+        notes_["br-int drops requests to " + service + " in " + flow +
+               ", and its output table was not found, so that may be no logical flow"]
+            .push_back(guest.place());
+        continue;
+      }
       if (flow == "?" ||
-          (flow.contains("cookie 0x") && !flow.starts_with("table 0:") && !flow.starts_with("table 65:"))) {
+          (is_logical && !flow.starts_with(fmt::format("table {}:", *answers->output_table)))) {
         // The trace of a ping includes the router's reply, which has no connection state in the kernel.
         const std::string lost =
             is_ping ? "pings to " + service + " or their replies" : "requests to " + service;

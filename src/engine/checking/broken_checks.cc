@@ -101,7 +101,8 @@ Result<std::vector<StepReport>> broken_checks(const Planned& planned, Session& s
   KILN_TRY_ASSIGN(LiveRows live, read_live_rows(desired, session.seams(), session.limits()));
   // A database that the plan creates starts with this row.
   if (ovsdb::Table& global = live.tables["NB_Global"]; global.empty()) global[{}] = {};
-  const LiveRows after{planner::tables_after(live.tables, asked_plan(planned)), live.release};
+  const LiveRows after{planner::tables_after(live.tables, asked_plan(planned)), live.release,
+                       live.southbound};
   std::vector<std::size_t> all(desired.checks.size());
   std::iota(all.begin(), all.end(), 0);
   KILN_TRY_ASSIGN(std::vector<StepReport> reports, session.simulate(desired, all, after));

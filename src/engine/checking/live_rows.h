@@ -64,6 +64,8 @@ inline constexpr auto kLogicalTables = std::to_array<LogicalTable>({{"ACL", true
 struct LiveRows {
   ovsdb::Tables tables;
   std::string release;  ///< of its ovn-northd, such as "25.03"; "" if unknown
+  /// The southbound tables Chassis, Encap and Service_Monitor. A table that could not be read is missing.
+  ovsdb::Tables southbound = {};
 };
 Result<LiveRows> read_live_rows(const Desired& desired, Seams& seams, const Limits& limits);
 

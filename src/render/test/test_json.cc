@@ -25,6 +25,17 @@ json hop_json(const checks::Hop& hop) {
   return located({{"resource", hop.resource}, {"detail", hop.detail}}, hop.place);
 }
 
+json placements_json(const std::vector<checks::Placement>& placements) {
+  const auto or_null = [](const std::string& text) { return text.empty() ? json() : json(text); };
+  json list = json::array();
+  for (const checks::Placement& placement : placements)
+    list.push_back({{"source_node", or_null(placement.source_node)},
+                    {"target_node", or_null(placement.target_node)},
+                    {"description", placement.text},
+                    {"verdict", to_string(placement.verdict)}});
+  return list;
+}
+
 json probe_json(const checks::ProbeResult& result) {
   const auto& [probe, outcome] = result;
   const bool has_port = probe.service.protocol != checks::Protocol::icmp;
@@ -40,11 +51,23 @@ json probe_json(const checks::ProbeResult& result) {
           {"protocol", to_string(probe.service.protocol)},
           {"port", has_port ? json(probe.service.port) : json()},
           {"fields", std::move(fields)},
+          {"static_gateways", probe.uses_gateways},
           {"verdict", to_string(outcome.verdict)},
+          {"placements", placements_json(outcome.placements)},
           {"reason", outcome.reason},
           {"receiver", outcome.receiver.empty() ? json() : json(outcome.receiver)},
           {"decided_by",
            outcome.path && outcome.path->decided_by ? hop_json(*outcome.path->decided_by) : json()}};
+}
+
+json path_json(const checks::ProbeResult& result) {
+  json document = probe_json(result);
+  const checks::Path path = result.outcome.path.value_or(checks::Path{});
+  for (const auto& [key, hops] : {std::pair("request", &path.request), std::pair("reply", &path.reply)}) {
+    document[key] = json::array();
+    for (const checks::Hop& hop : *hops) document[key].push_back(hop_json(hop));
+  }
+  return document;
 }
 
 json check_result_json(const checks::CheckResult& check) {
@@ -129,14 +152,11 @@ json test_json(const checks::TestRun& run) {
   return document;
 }
 
-json trace_json(const checks::ProbeResult& result) {
-  json document = probe_json(result);
+json trace_json(const checks::Trace& result) {
+  json document = path_json(result);
   document["format_version"] = "1.0";
-  const checks::Path path = result.outcome.path.value_or(checks::Path{});
-  for (const auto& [key, hops] : {std::pair("request", &path.request), std::pair("reply", &path.reply)}) {
-    document[key] = json::array();
-    for (const checks::Hop& hop : *hops) document[key].push_back(hop_json(hop));
-  }
+  document["others"] = json::array();
+  for (const checks::ProbeResult& other : result.others) document["others"].push_back(path_json(other));
   return document;
 }
 

@@ -23,12 +23,13 @@ namespace {
 
 constexpr std::size_t kShownProbes = 5;
 
-std::string probe_text(const checks::ProbeResult& result, Tone tone, const Style& style) {
-  std::string text = hanging("      ", one_line(result.probe.text(style.arrow())), style, tone);
+std::string probe_text(const checks::ProbeResult& result, Tone tone, const Style& style,
+                       const std::string& indent = "      ") {
+  std::string text = hanging(indent, one_line(result.probe.text(style.arrow())), style, tone);
   const std::string cause = checks::cause_text(result.outcome);
   if (cause.empty() || !result.outcome.reason.empty())
-    text += hanging("        ", one_line(checks::verdict_text(result.outcome)), style);
-  return cause.empty() ? text : text + hanging("        ", one_line(cause), style);
+    text += hanging(indent + "  ", one_line(checks::verdict_text(result.outcome)), style);
+  return cause.empty() ? text : text + hanging(indent + "  ", one_line(cause), style);
 }
 
 /// "6 probes", or "14 probes stand for 312 connections".
@@ -186,7 +187,7 @@ std::string test_html(const checks::TestRun& run, const std::string& made_at) {
   return draw_html(document);
 }
 
-std::string trace_text(const checks::ProbeResult& result, const std::string& about, const Style& style) {
+std::string trace_text(const checks::Trace& result, const std::string& about, const Style& style) {
   const checks::Outcome& outcome = result.outcome;
   const checks::Path path = outcome.path.value_or(checks::Path{});
   std::string text = hanging("", one_line(result.probe.text(style.arrow())), style, Tone::strong) +
@@ -204,8 +205,11 @@ std::string trace_text(const checks::ProbeResult& result, const std::string& abo
                                 : checks::cause_text(outcome);
   const std::string verdict = checks::verdict_text(outcome);
   const std::string last = cause.empty() ? verdict : outcome.reason.empty() ? cause : verdict + "; " + cause;
-  return text + hanging("", one_line(last), style,
-                        outcome.verdict == checks::Verdict::allow ? Tone::good : Tone::bad);
+  text +=
+      hanging("", one_line(last), style, outcome.verdict == checks::Verdict::allow ? Tone::good : Tone::bad);
+  if (!result.others.empty()) text += "\nOther connections between these ends differ:\n";
+  for (const checks::ProbeResult& other : result.others) text += probe_text(other, Tone::strong, style, "  ");
+  return text;
 }
 
 }  // namespace kiln::render

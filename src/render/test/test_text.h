@@ -7,6 +7,7 @@
 #include "base/diag.h"
 #include "checks/run.h"
 #include "checks/test_run.h"
+#include "checks/trace.h"
 #include "render/style.h"
 
 /// The results of `kiln test` and `kiln trace`.
@@ -23,7 +24,7 @@ std::string test_junit(const checks::TestRun& run);
 /// One error for each rejected row and failed check, for annotations.
 Diags test_findings(const checks::TestRun& run);
 
-std::string trace_text(const checks::ProbeResult& result, const std::string& about, const Style& style);
+std::string trace_text(const checks::Trace& result, const std::string& about, const Style& style);
 
 /// Why a check failed, in a few lines.
 std::vector<std::string> failure_lines(const checks::CheckResult& check);

@@ -17,7 +17,6 @@
 namespace kiln::resources {
 namespace {
 
-constexpr const char* kNewestTestedOvn = "26.03";
 constexpr const char* kLeastNetavark = "1.6";
 
 struct TestedSystem {

@@ -10,6 +10,8 @@
 
 namespace kiln::resources {
 
+inline constexpr const char* kNewestTestedOvn = "26.03";
+
 /// One for each operating system and each OVN that is newer than those in docs/reference/releases.md.
 std::vector<std::string> warnings_of_untested_releases(const Desired& desired, const Facts& facts);
 

@@ -1,0 +1,166 @@
+#include "checks/testbed/nodes.h"
+
+#include <algorithm>
+#include <iterator>
+#include <tuple>
+#include <utility>
+
+#include "base/text.h"
+#include "checks/paths/network.h"
+#include "health/works.h"
+#include "model/bgp.h"
+#include "model/id.h"
+
+namespace kiln::checks {
+namespace {
+
+/// The first part of each entry in a list such as "public:br-ex,trunk:br-vlan".
+std::set<std::string> physnets_in(const std::string& mappings) {
+  std::set<std::string> physnets;
+  for (const std::string& entry : split(mappings, ','))
+    if (entry.contains(':')) physnets.insert(entry.substr(0, entry.find(':')));
+  return physnets;
+}
+
+}  // namespace
+
+Equipment Equipment::on(const std::set<std::string>& physnets) const {
+  Equipment part = *this;
+  for (std::set<std::string>* names : {&part.unmapped, &part.with_own_mac})
+    std::erase_if(*names, [&](const std::string& name) { return !physnets.contains(name); });
+  return part;
+}
+
+Chassis::Chassis(const Desired& desired, std::set<std::string> down, const engine::LiveRows* live)
+    : down_(std::move(down)),
+      tunnel_overhead_(health::tunnel_overhead(NodeSpec(), "")),
+      knows_all_(desired.mode() == Mode::hosts) {
+  for (const auto& [name, node] : desired.nodes) add_node(node);
+  for (const auto& [name, node] : desired.dead) nodes_[name] = {};
+  if (live != nullptr) add_live_chassis(live->southbound);
+  for (const auto& [name, node] : nodes_) {
+    if (node.is_running && is_up(name)) hosts_.push_back(name);
+    mapped_.insert(node.physnets.begin(), node.physnets.end());
+  }
+  // Each node has its own links to the BGP peers, which the sandbox gives to all.
+  std::erase_if(mapped_, [](const std::string& physnet) { return physnet.starts_with(kBgpPrefix); });
+  if (!knows_all_ && (hosts_.size() < 2 || host_names_.empty()))
+    hosts_.insert(hosts_.end(), {"other node 1", "other node 2"});
+}
+
+void Chassis::add_node(const NodeSpec& spec) {
+  Node& node = nodes_[spec.name];
+  if (!spec.stays() || !(spec.auto_services || spec.has("chassis"))) return;
+  node.is_running = !spec.drained();
+  datapaths_.insert(spec.integration_datapath());
+  if (const auto macs = spec.controller_options.find("ovn-chassis-mac-mappings");
+      macs != spec.controller_options.end())
+    node.with_own_mac = physnets_in(macs->second);
+  if (std::ranges::count(spec.encap.types, "geneve") == 0) encap_ = "vxlan";
+  const std::vector<std::string> endpoints = spec.encap_ips();
+  for (const std::string& ip : endpoints)
+    tunnel_overhead_ = std::max(tunnel_overhead_, health::tunnel_overhead(spec, ip));
+  const auto limit = [&](const std::string& network, int mtu) {
+    int& least = mtus_.try_emplace(network, mtu).first->second;
+    least = std::min(least, mtu);
+  };
+  for (const auto& [name, bridge] : spec.bridges) {
+    if (!bridge.physnet.empty()) node.physnets.insert(bridge.physnet);
+    if (!bridge.mtu) continue;
+    if (!bridge.physnet.empty()) limit(bridge.physnet, *bridge.mtu);
+    if (std::ranges::count(endpoints, bridge.address.substr(0, bridge.address.find('/'))) > 0)
+      limit("", *bridge.mtu);
+  }
+}
+
+/// A node of the configuration gets only the mappings that were added by hand.
+void Chassis::add_live_chassis(const ovsdb::Tables& southbound) {
+  const ovsdb::Table& encaps = table_in(southbound, "Encap");
+  for (const auto& [uuid, row] : table_in(southbound, "Chassis")) {
+    const std::string name = text_in(row, "name");
+    TextMap settings = ovsdb::column(row, "other_config").as_string_map();
+    const bool is_configured = nodes_.contains(name);
+    if (name == kSandboxChassis || settings["is-remote"] == "true" || (knows_all_ && !is_configured))
+      continue;
+    Node& node = nodes_[name];
+    node.physnets.merge(physnets_in(settings["ovn-bridge-mappings"]));
+    if (is_configured) continue;
+    node.is_running = true;
+    node.with_own_mac = physnets_in(settings["ovn-chassis-mac-mappings"]);
+    host_names_[text_in(row, "hostname")] = name;
+    datapaths_.insert(settings["datapath-type"] == "netdev" ? "netdev" : "system");
+    const auto is_vxlan = [&](const Uuid& encap) {
+      return encaps.contains(encap) && text_in(encaps.at(encap), "type") == "vxlan";
+    };
+    if (const std::vector<Uuid> own = ovsdb::column(row, "encaps").as_uuids();
+        !own.empty() && std::ranges::all_of(own, is_vxlan))
+      encap_ = "vxlan";
+  }
+}
+
+/// A chassis may also be named by a fully qualified host name that begins with the name of its node.
+std::string Chassis::node_called(const std::string& name) const {
+  if (nodes_.contains(name)) return name;
+  if (const auto found = host_names_.find(name); found != host_names_.end()) return found->second;
+  const std::string first = name.substr(0, name.find('.'));
+  return nodes_.contains(first) || is_stopped(first) ? first : name;
+}
+
+bool Chassis::is_up(const std::string& name) const {
+  const std::string node = node_called(name);
+  return !is_stopped(name) && !is_stopped(node) &&
+         (!knows_all_ || (nodes_.contains(node) && nodes_.at(node).is_running));
+}
+
+bool Chassis::fails(const std::string& name) const {
+  const std::string node = node_called(name);
+  return (is_stopped(name) || is_stopped(node)) &&
+         (!knows_all_ || !nodes_.contains(node) || nodes_.at(node).is_running);
+}
+
+std::optional<bool> Chassis::uses_userspace() const {
+  return datapaths_.empty() ? std::nullopt : std::optional(datapaths_.contains("netdev"));
+}
+
+bool Chassis::is_unknown(const std::string& name) const {
+  return knows_all_ && !is_stopped(name) && !nodes_.contains(node_called(name));
+}
+
+bool Chassis::any_is_up(const std::string& names) const {
+  return std::ranges::any_of(split(names, ','), [&](const std::string& name) { return is_up(name); });
+}
+
+Equipment Chassis::equipment_of(const std::string& node) const {
+  const auto found = nodes_.find(node);
+  if (found == nodes_.end()) return {};
+  Equipment equipment{.with_own_mac = found->second.with_own_mac};
+  std::ranges::set_difference(mapped_, found->second.physnets,
+                              std::inserter(equipment.unmapped, equipment.unmapped.end()));
+  return equipment;
+}
+
+std::optional<int> Chassis::mtu_of(const std::string& physnet) const {
+  const auto found = mtus_.find(physnet);
+  return found == mtus_.end() ? std::nullopt : std::optional(found->second);
+}
+
+bool Chassis::is_equipped_like(const Chassis& other) const {
+  const auto has_same = [&](const std::string& node) {
+    return equipment_of(node) == other.equipment_of(node);
+  };
+  const auto kinds = [](const Chassis& chassis) {
+    std::map<Equipment, int> counts;  // no placement needs more than three nodes of one kind
+    for (const std::string& node : chassis.hosts_) {
+      int& count = counts[chassis.equipment_of(node)];
+      count = std::min(count + 1, 3);
+    }
+    return counts;
+  };
+  const auto is_in_both = [&](const std::string& node) { return std::ranges::count(other.hosts_, node) > 0; };
+  return std::tie(encap_, datapaths_, mtus_) == std::tie(other.encap_, other.datapaths_, other.mtus_) &&
+         kinds(*this) == kinds(other) && std::ranges::all_of(hosts_, [&](const std::string& node) {
+           return !is_in_both(node) || has_same(node);
+         });
+}
+
+}  // namespace kiln::checks
