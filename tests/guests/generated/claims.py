@@ -7,6 +7,7 @@ from pathlib import Path
 
 import tomli_w
 
+from .by_hand import as_written
 from .networks import OUTSIDE, SERVICES
 
 
@@ -24,11 +25,22 @@ def endpoint(text):
     return address.strip("[]"), int(port)
 
 
+def router_of(configuration, switch):
+    """Returns the table of the router that is the gateway of a switch, or an empty one."""
+    routers = configuration.get("routers", {})
+    return next((router for name, router in routers.items()
+                 if name == configuration["switches"][switch].get("router") or switch in router.get("ports", {})), {})
+
+
+def floating_ips(router):
+    return router.get("floating-ips", {}) | {rule["external-ip"]: rule["logical-ip"] for rule in router.get("nat", {}).values()}
+
+
 def translations(configuration):
     """Returns (address, protocol, port, backends) for each. Protocol and ports are None for a floating IP."""
     found = []
     for router in configuration.get("routers", {}).values():
-        found += [(outer, None, None, [(inner, None)]) for outer, inner in router.get("floating-ips", {}).items()]
+        found += [(outer, None, None, [(inner, None)]) for outer, inner in floating_ips(router).items()]
         found += [(endpoint(outer)[0], "tcp", endpoint(outer)[1], [endpoint(inner)]) for outer, inner in router.get("forwards", {}).items()]
     for balancer in configuration.get("load-balancers", {}).values():
         found += [(endpoint(vip)[0], balancer.get("protocol", "tcp"), endpoint(vip)[1], [endpoint(each) for each in backends.split(",")])
@@ -77,7 +89,9 @@ def make_claims(configuration, seed, count):
     for _ in range(20 * count):
         source = rng.choice(names * 3 + sets + outside + ["*"])
         target, (protocol, port) = rng.choice(names * 3 + sets + outside), rng.choice(services)
-        if translations(configuration) and rng.random() < 0.4:
+        if source in names and rng.random() < 0.3:  # the rules of a switch decide alone only between its own ports
+            target = rng.choice(named_ports(source.split("/")[0] + "/*", configuration))
+        elif translations(configuration) and rng.random() < 0.4:
             target, kind, number, _ = rng.choice(translations(configuration))
             protocol, port = (kind, number) if kind else (protocol, port)
         ends = [named_ports(each, configuration) for each in (source, target)]
@@ -97,7 +111,7 @@ def both_ways(claims):
 
 def start_test(configuration, checks, release, directory, *options):
     """Starts `kiln test`, and returns a function that waits for its JSON."""
-    Path(directory, "kiln.toml").write_text(tomli_w.dumps(configuration | {"checks": checks}))
+    Path(directory, "kiln.toml").write_text(tomli_w.dumps(as_written(configuration) | {"checks": checks}))
     process = subprocess.Popen([os.environ["KILN"], "test", "--json", "--ovn", release, *options], cwd=directory, text=True,
                                stdout=subprocess.PIPE, stderr=subprocess.PIPE)
 

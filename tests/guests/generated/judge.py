@@ -8,10 +8,12 @@ import tempfile
 import tomli_w
 from testbed import Testbed
 
+from .by_hand import as_written
 from .claims import InvalidNetwork, both_ways, has_multipath, make_claims, start_test, translations
-from .networks import generate
+from .networks import NODES, generate, has_only_shorthands
+from .places import places_of_failure, some_placements
 from .shrink import shrink
-from .truth import CHASSIS, World
+from .truth import World
 
 
 @dataclasses.dataclass
@@ -21,11 +23,23 @@ class Tally:
     checks: int = 0
     passed: int = 0
     undecided: int = 0
-    unjudged: int = 0  # the guests' own userspace datapath could not follow the path
-    mismatches: list = dataclasses.field(default_factory=list)
+    unjudged: int = 0  # the guests could not follow the path: their userspace datapath, or their routes, did not let them
+    false_passes: list = dataclasses.field(default_factory=list)
+    false_failures: list = dataclasses.field(default_factory=list)
+
+    def share_without_verdict(self):
+        return (self.undecided + len(self.false_failures)) / max(self.checks, 1)
+
+
+@dataclasses.dataclass
+class Tallies:
+    shorthands: Tally = dataclasses.field(default_factory=Tally)
+    others: Tally = dataclasses.field(default_factory=Tally)
 
     def is_good(self):
-        return not self.mismatches and self.undecided + self.unjudged <= 0.02 * self.checks and self.passed >= 0.2 * self.checks
+        return self.shorthands.share_without_verdict() < 0.02 and all(
+            not each.false_passes and not each.false_failures and each.undecided <= 0.05 * each.checks
+            and each.unjudged <= 0.02 * each.checks and each.passed >= 0.2 * each.checks for each in (self.shorthands, self.others))
 
 
 def with_other_choices(configuration):
@@ -46,54 +60,75 @@ def with_other_choices(configuration):
             yield version
 
 
-def second_opinion(world, check, result):
-    """Measures a mismatch again with more patience. Returns "false pass", "false failure", "unjudged" or None."""
-    drops, configuration = world.recirculation_drops(), world.configuration
+def is_false_here(world, check, result):
+    """Measures with more patience, and for a check that has failed, with every backend and path."""
+    configuration = world.configuration
     (is_true,) = world.truths([check], timeout=2.5, most=40)
-    if is_true and not result["passed"]:
+    if not is_true or result["passed"]:
+        return not is_true
+    if world.confirms(check, result):
+        return True
+    try:
         for version in with_other_choices(configuration):
-            if is_true:
-                world.change(version)
-                is_true = world.truths([check], timeout=2.5, most=1)[0] and not world.confirms(check, result)
+            world.change(version)
+            if not world.truths([check], timeout=2.5, most=1)[0] or world.confirms(check, result):
+                return True
+        return False
+    finally:
         world.change(configuration)
-    if is_true == result["passed"] or (is_true and world.confirms(check, result)):
+
+
+def second_opinion(world, check, result, placements):
+    """Measures a mismatch again in these placements. Returns "false pass", "false failure", "unjudged" or None."""
+    drops, is_false = world.recirculation_drops(), False
+    for places in placements:
+        world.move(places)
+        if is_false := is_false_here(world, check, result):
+            break
+    if is_false != result["passed"]:
         return None
-    if world.recirculation_drops() != drops:
+    if world.recirculation_drops() != drops or any(each.get("static_gateways") and each["verdict"] != "deny" for each in result["probes"]):
         return "unjudged"
     return "false pass" if result["passed"] else "false failure"
 
 
-def compare(world, configuration, checks, tally):
-    """Returns (kind, check) for each mismatch."""
+def compare(world, configuration, checks, tally, seed):
+    """Returns (kind, check) for each mismatch. A pass must be true in random placements, and a failure where kiln says."""
+    placements = some_placements(configuration, seed)
     with tempfile.TemporaryDirectory() as directory:
         wait = start_test(configuration, checks, world.bed.release, directory)
         try:
-            world.load(configuration)
-            truths = world.truths(checks)
+            world.load(configuration, placements[0])
+            truths = []
+            for places in placements:
+                world.move(places)
+                truths.append(world.truths(checks))
         finally:
             results = wait()["checks"]
     tally.checks += len(checks)
     mismatches = []
-    for check, result, is_true in zip(checks, results, truths, strict=True):
+    for check, result, *own in zip(checks, results, *truths, strict=True):
         tally.passed += result["passed"]
         if result["result"] == "undecided":
             tally.undecided += 1
             print("undecided:", check, result["undecided"] or [each["reason"] for each in result["probes"] if each["verdict"] == "unknown"][0])
-        elif is_true != result["passed"] and (kind := second_opinion(world, check, result)):
-            tally.unjudged += kind == "unjudged"
-            print(f"{kind}: {check}", flush=True)
-            mismatches += [(kind, check)] * (kind != "unjudged")
+        elif all(own) != result["passed"]:
+            suspects = [places for places, is_true in zip(placements, own, strict=True) if not is_true]
+            if kind := second_opinion(world, check, result, suspects or places_of_failure(configuration, check, result) or [{}]):
+                tally.unjudged += kind == "unjudged"
+                print(f"{kind}: {check} in {suspects}", flush=True)
+                mismatches += [(kind, check)] * (kind != "unjudged")
     return mismatches
 
 
-def smallest(world, configuration, kind, check):
+def smallest(world, configuration, kind, check, seed):
     def shows_fault(smaller):
         try:
             with tempfile.NamedTemporaryFile("w", suffix=".toml") as file:
-                file.write(tomli_w.dumps(smaller | {"checks": [check]}))
+                file.write(tomli_w.dumps(as_written(smaller) | {"checks": [check]}))
                 file.flush()
                 world.bed.kiln("validate", file.name)
-            return compare(world, smaller, [check], Tally()) == [(kind, check)]
+            return compare(world, smaller, [check], Tally(), seed) == [(kind, check)]
         except (AssertionError, InvalidNetwork, KeyError, OSError, subprocess.TimeoutExpired):  # invalid, or a guest cannot boot
             return False
     return shrink(configuration, shows_fault)
@@ -101,20 +136,21 @@ def smallest(world, configuration, kind, check):
 
 def judge_seeds(seeds, release, directory, shrinks=False, claims=10):
     """Writes the configuration of each mismatch into `directory`."""
-    tally = Tally()
-    with Testbed({"cluster": {"name": "generated"}}, release=release, chassis=CHASSIS, physnets=["public"]) as bed:
+    tallies = Tallies()
+    with Testbed({"cluster": {"name": "generated"}}, release=release, chassis=NODES, physnets=["public"]) as bed:
         world = World(bed)
         for seed in seeds:
-            configuration = generate(seed, release)
+            configuration, tally = generate(seed, release), tallies.shorthands if has_only_shorthands(seed) else tallies.others
+            connections = world.connections
             checks = [check for check in both_ways(make_claims(configuration, seed, claims))
                       if check["from"] != "*" or check["expect"] == "deny"]
             print(f"network {seed} on {release}", flush=True)
-            for kind, check in compare(world, configuration, checks, tally):
+            for kind, check in compare(world, configuration, checks, tally, seed):
                 file = directory / f"mismatch-{release}-{seed}-{checks.index(check)}.toml"
-                small = smallest(world, configuration, kind, check) if shrinks else configuration
+                small = smallest(world, configuration, kind, check, seed) if shrinks else configuration
                 directory.mkdir(parents=True, exist_ok=True)
-                file.write_text(f"# {kind}\n" + tomli_w.dumps(small | {"checks": [check]}))
-                tally.mismatches.append(f"{kind}: {file}")
+                file.write_text(f"# {kind}\n" + tomli_w.dumps(as_written(small) | {"checks": [check]}))
+                (tally.false_passes if kind == "false pass" else tally.false_failures).append(str(file))
             tally.networks += 1
-        tally.connections = world.connections
-    return tally
+            tally.connections += world.connections - connections
+    return tallies

@@ -1,11 +1,18 @@
 """Generates a configuration from a seed. Every address is written, so the configuration says all about its hosts."""
 import random
 
+from . import catalog
+
 # Hosts behind the physical router. The second is in a subnet that some networks also use inside.
 OUTSIDE = [("198.51.100.7", "2001:db8:aaaa::7"), ("192.168.5.9",), ("198.51.100.5",)]
-SERVICES = [("tcp", 22), ("tcp", 443), ("tcp", 8443), ("udp", 5000)]
+SERVICES = [("tcp", 22), ("tcp", 443), ("tcp", 8443), ("udp", 5000), ("udp", 53)]
 MOST_GUESTS = 7
-GATEWAY_NODE = "n1"
+NODES = ("n1", "n2", "n3", "n4")
+GATEWAY_NODES = NODES[:2]
+
+
+def has_only_shorthands(seed):
+    return seed % 3 == 0
 
 
 class Generator:
@@ -13,14 +20,21 @@ class Generator:
         self.random = random.Random(seed)
         self.name = f"g{seed}"
         self.has_tiers = release >= "23.06"
+        self.is_plain = has_only_shorthands(seed)
         self.dual = self.chance(0.4)
-        self.routers, self.switches, self.groups, self.balancers = {}, {}, {}, {}
-        self.priorities = iter(self.random.sample([*range(10, 900), *range(1100, 2000)], 60))
+        self.routers, self.switches, self.groups, self.balancers, self.port_groups = {}, {}, {}, {}, {}
+        self.priorities = iter(self.random.sample([*range(10, 900), *range(1100, 2000)], 90))
         self.numbers = {}  # of each switch's subnet
         self.targets = {}  # by router: what a translation can lead to, as (address, port or None)
 
     def chance(self, probability):
         return self.random.random() < probability
+
+    def by_hand(self, probability):
+        return not self.is_plain and self.chance(probability)
+
+    def some_options(self, place, probability):
+        return {name: self.random.choice(values) for name, values in catalog.options(place).items() if self.by_hand(probability)}
 
     def ports(self, router=None):
         return [f"{name}/{port}" for name, switch in self.switches.items() for port in switch["ports"]
@@ -31,9 +45,9 @@ class Generator:
         return self.switches[switch]["ports"][port]
 
     def generate(self):
+        self.add_lone_switch()
         for number in range(self.random.choice([1, 2, 2, 2, 3])):
             self.add_router(number)
-        self.add_lone_switch()
         self.connect_routers()
         for number, router in enumerate(list(self.routers)):
             if self.ports(router):
@@ -44,8 +58,10 @@ class Generator:
         self.add_security_groups()
         for switch in self.switches:
             self.add_acls(switch)
+        for router in self.routers:
+            self.add_options(router)
         tables = {"routers": self.routers, "switches": self.switches, "security-groups": self.groups,
-                  "load-balancers": self.balancers}
+                  "port-groups": self.port_groups, "load-balancers": self.balancers}
         return {"cluster": {"name": "generated"}} | {key: table for key, table in tables.items() if table}
 
     # Topology
@@ -58,6 +74,8 @@ class Generator:
         for port in ports.values():
             if self.chance(0.12):
                 port["port-security"] = False
+            if self.by_hand(0.08):
+                port["options"] = {"requested-chassis": self.random.choice(NODES)}
         if ports:
             self.switches[name] = {"subnet": subnets, "ports": ports, **keys}
             self.numbers[name] = network
@@ -69,12 +87,13 @@ class Generator:
         for index in range(self.random.choice([1, 2]) if number < 2 else 1):
             routed = self.chance(0.2)  # a public network, without SNAT
             network = f"198.19.{10 * number + index}" if routed else f"10.{0 if overlaps else number}.{index}"
-            self.add_switch(f"{router}s{index}", network, 10 * number + index + 1, self.random.choice([1, 2, 2]), router=router)
+            vlan = {"physnet": "public", "vlan": 100 + 10 * number + index, "mtu": 1400} if self.chance(0.2) and not overlaps else {}
+            self.add_switch(f"{router}s{index}", network, 10 * number + index + 1, self.random.choice([1, 2, 2, 3]), router=router, **vlan)
 
     def add_lone_switch(self):
-        if self.chance(0.25):
+        if self.chance(0.2):
             self.add_switch(f"{self.name}lone", "192.168.5", 90, 1)
-        elif self.chance(0.2):
+        elif self.chance(0.3):
             self.add_switch(f"{self.name}vlan", "198.18.20", 91, 2, physnet="public", vlan=20, gateway="198.18.20.254", mtu=1400)
 
     def subnets(self, router):
@@ -86,10 +105,10 @@ class Generator:
         for number, other in enumerate(others, 1):
             if not self.subnets(other) or reached & set(self.subnets(other)):
                 continue
-            how = self.random.choice(["peers", "peers", "multipath", "multipath", "host routes", "not"])
+            how = self.random.choice(["peers", "peers", "not"] + ["multipath", "multipath", "host routes"] * (not self.is_plain))
             if how == "peers":
                 self.routers[other]["peers"] = [first]
-            elif how == "multipath":
+            elif how == "multipath" and "routes" not in self.routers[first]:  # a chain of them has hundreds of paths
                 self.add_links(first, other, number)
             elif how == "host routes":
                 self.add_host_routes(first, other, number)
@@ -127,7 +146,7 @@ class Generator:
             return
         network, vlan = ("198.18.30", {"vlan": 30}) if number == 1 and self.chance(0.4) else ("203.0.113", {})
         uplink = {"physnet": "public", "address": [f"{network}.{2 + number}/24"], "gateway": [f"{network}.1"],
-                  "nodes": [GATEWAY_NODE], "snat": "auto", **vlan}
+                  "nodes": [self.random.choice(GATEWAY_NODES)], "snat": "auto", **vlan}
         if routed := [subnet for subnet in self.subnets(router) if subnet.startswith("198.19") or (":" in subnet and not vlan)]:
             uplink["inbound"] = routed
         if any(":" in subnet for subnet in routed):
@@ -152,13 +171,24 @@ class Generator:
         public = table["uplink"][0]["gateway"][0].rsplit(".", 1)[0] if "uplink" in table else None
         inner = sorted({address for address, _ in targets if not address.startswith("198.19")})
         floating = self.random.sample(inner, min(len(inner), self.random.choice([0, 1, 1, 2]))) if public else []
-        if floating:
-            table["floating-ips"] = {f"{public}.{10 * (number + 1) + at}": address for at, address in enumerate(floating)}
+        for at, address in enumerate(floating):
+            self.add_floating_ip(router, f"{public}.{10 * (number + 1) + at}", address)
         if public and inner and self.chance(0.35):
             table["forwards"] = {f"{public}.{2 + number}:8443": f"{self.random.choice(inner)}:{self.random.choice([22, 443])}"}
         for index in range(self.random.choice([0, 1, 1, 2])):
             self.add_balancer(router, f"{public}.{80 + 10 * number + index}" if public and self.chance(0.5)
                               else f"10.8.{number}.{80 + index}")
+
+    def add_floating_ip(self, router, outer, inner):
+        """One that is written by hand may be distributed: the node of its port then translates."""
+        names = [name for name in self.ports(router) if self.port(name)["ip"][0] == inner]
+        if not names or not self.by_hand(0.4):
+            self.routers[router].setdefault("floating-ips", {})[outer] = inner
+            return
+        rule = {"type": "dnat_and_snat", "external-ip": outer, "logical-ip": inner, "options": self.some_options("NAT.options", 0.2)}
+        if self.chance(0.7):
+            rule |= {"logical-port": names[0].replace("/", "-"), "external-mac": f"02:00:00:00:f1:{int(outer.rsplit('.', 1)[1]):02x}"}
+        self.routers[router].setdefault("nat", {})[f"f{outer.rsplit('.', 1)[1]}"] = rule
 
     def add_balancer(self, router, vip):
         protocol, port = self.random.choice(SERVICES)
@@ -175,8 +205,9 @@ class Generator:
         dual = [self.port(name)["ip"][1] for name in self.ports(router) if len(self.port(name)["ip"]) > 1]
         if dual and self.chance(0.4):
             balancer["vips"][f"[fd00:8::{len(self.balancers) + 1}]:{port}"] = ",".join(f"[{each}]:{inner_port}" for each in dual[:2])
-        balancer |= self.random.choice([{}, {}, {"options": {"affinity_timeout": "60"}}, {"selection-fields": ["ip_src"]},
-                                        {"options": {"reject": "true"}}, {"options": {"hairpin_snat_ip": "192.0.0.8"}}])
+        balancer["options"] = self.some_options("Load_Balancer.options", 0.15)
+        if self.chance(0.2):
+            balancer["selection-fields"] = ["ip_src"]
         self.balancers[f"{router}lb{len(self.balancers)}"] = balancer
         self.targets[router].append((vip, (protocol, port)))
 
@@ -204,7 +235,7 @@ class Generator:
         policies[f"y{len(policies)}"] = {"priority": next(self.priorities), "match": match, **keys}
 
     def add_policies(self, router):
-        for _ in range(self.random.choice([0, 0, 1, 2])):
+        for _ in range(0 if self.is_plain else self.random.choice([0, 0, 1, 2])):
             match = f"{self.address_match(self.random.choice(['src', 'dst']))} && {self.service_match('dst')}"
             self.add_policy(router, match, action=self.random.choice(["drop", "drop", "allow"]))
 
@@ -223,25 +254,59 @@ class Generator:
             for port in self.random.sample(self.ports(), self.random.randint(1, (len(self.ports()) + 1) // 2)):
                 self.port(port).setdefault("security-groups", []).append(name)
 
+    def port_match(self, field, switch):
+        """Names a port of the switch, or a group with some of them."""
+        names = [f"{switch}/{port}" for port in self.switches[switch]["ports"]]
+        if self.chance(0.45):
+            return f'{field} == "{self.random.choice(names).replace("/", "-")}"'
+        group = f"{switch}g{len(self.port_groups)}"
+        self.port_groups[group] = {"ports": sorted(self.random.sample(names, self.random.randint(1, len(names))))}
+        return f"{field} == @{group}"
+
     def add_acls(self, name):
-        """No ACL matches DHCP, so that the guests can boot."""
-        for number in range(self.random.choice([0, 0, 1, 2, 3])):
-            inbound = self.chance(0.65)
-            terms = [self.service_match("dst", "dst", "src")] * self.chance(0.8)
-            if not terms or self.chance(0.5):
-                terms = [self.address_match("src" if inbound else "dst"), *(terms or ["(tcp || icmp4 || udp.dst == 5000)"])]
-            if self.chance(0.08):
+        """No ACL matches DHCP, so that the guests can boot. Rules of one switch tend to be about the same traffic."""
+        anything = "(tcp || icmp4 || udp.dst == {53, 5000})"
+        protocol, port = self.random.choice(SERVICES)
+        usual = self.random.choice([0.3, 0.5, 0.8])  # how many are `to-lport`
+        for number in range(0 if self.is_plain else self.random.choice([0, 1, 2, 3, 4, 5])):
+            inbound = self.chance(usual)
+            terms = [self.random.choice([anything, anything, self.service_match("dst", "dst", "src"),
+                                         f"{protocol}.{self.random.choice(['src', 'dst'])} == {port}"])]
+            if self.chance(0.25):
+                terms.append(self.address_match("src" if inbound else "dst"))
+            if self.chance(0.05):
                 terms = [f"tcp.flags == {self.random.choice(['0x002/0x012', '0x008/0x008', '0x010/0x012'])}"]
-            if self.chance(0.4):
-                terms.append(f'{"out" if inbound else "in"}port == "{name}-{self.random.choice(list(self.switches[name]["ports"]))}"')
-            actions = ["drop", "drop", "drop", "reject", "allow", "allow-related", "allow-stateless"] + ["pass"] * self.has_tiers
+            terms += [self.port_match(field, name) for field in ("inport", "outport")[:1 + inbound] if self.chance(0.45)]
+            actions = [action for action in catalog.acl_actions() if self.has_tiers or action != "pass"] + ["drop", "drop"]
             acl = {"direction": "to-lport" if inbound else "from-lport", "priority": next(self.priorities),
                    "match": " && ".join(terms), "action": self.random.choice(actions)}
-            if self.has_tiers and self.chance(0.3):
+            if self.has_tiers and self.chance(0.2):
                 acl["tier"] = 1
-            if not inbound and self.chance(0.3):
-                acl["options"] = {"apply-after-lb": "true"}
-            self.switches[name].setdefault("acls", {})[f"a{number}"] = acl
+            if not inbound:
+                acl["options"] = self.some_options("ACL.options", 0.25)
+            groups = [group for group in self.port_groups if group.startswith(name + "g")]
+            holder = self.port_groups[self.random.choice(groups)] if groups and self.chance(0.4) else self.switches[name]
+            holder.setdefault("acls", {})[f"a{number}"] = acl
+
+    # Options
+
+    def add_options(self, router):
+        """The port of a subnet takes no options, so one that gets some is written by hand."""
+        table = self.routers[router]
+        options = self.some_options("Logical_Router.options", 0.1)
+        if "uplink" in table:
+            options.pop("chassis", None)
+        if "chassis" not in options:  # OVN would reject them
+            options = {name: value for name, value in options.items() if "force_snat" not in name}
+        if options:
+            table["options"] = options
+        if "uplink" in table and (options := self.some_options("Logical_Router_Port.options", 0.1)):
+            table["uplink"][0]["options"] = options  # see by_hand.py
+        for name, switch in self.switches.items():
+            if switch.get("router") == router and len(switch["subnet"]) == 1 and (
+                    options := self.some_options("Logical_Router_Port.options", 0.25 if "physnet" in switch else 0.05)):
+                del switch["router"]
+                table.setdefault("ports", {})[name] = {"switch": name, "networks": [f"{self.numbers[name]}.1/24"], "options": options}
 
 
 def generate(seed, release):

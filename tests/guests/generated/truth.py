@@ -7,9 +7,9 @@ from typing import NamedTuple
 from testbed import Connection
 
 from . import claims as read
-from .networks import GATEWAY_NODE, OUTSIDE
+from .by_hand import as_written
+from .networks import OUTSIDE
 
-CHASSIS = (GATEWAY_NODE, "n2", "n3")
 SIZE = 64
 
 
@@ -33,19 +33,20 @@ def version(address):
 
 
 class World:
-    """A testbed with the guests of one configuration at a time. They are not on the gateway, as in production."""
+    """A testbed with the guests of one configuration at a time."""
 
     def __init__(self, bed):
         self.bed = bed
         self.configuration = {}
         self.connections = 0
         self.turn = None
+        bed.dhcpcd_options = "nolink\n"  # a guest keeps its lease while it moves
         for host in OUTSIDE:
             bed.outside.host(*host)
         for protocol, port in read.SERVICES:
             bed.listen(protocol, port)
 
-    def load(self, configuration):
+    def load(self, configuration, places):
         bed = self.bed
         for guest in list(bed.guests.values()):
             bed.remove(guest)
@@ -55,16 +56,31 @@ class World:
         for vip, next_hop in read.private_vips(configuration):
             bed.outside.add_route(vip, next_hop, for_hosts_only=True)
         self.turn = None
-        ports = list(read.ports(configuration))
-        bed.boot(*ports, chassis=[CHASSIS[1 + number % 2] for number in range(len(ports))])
-        # A link-local address gives away its MAC address, so a denial must not depend on neighbour discovery.
-        for guest in bed.guests.values():
-            if others := [other for other in bed.guests.values() if other is not guest]:
-                guest.ip(*(f"neighbour replace {other.link_local} lladdr {other.mac} dev eth0" for other in others))
+        bed.boot(*places, chassis=list(places.values()))
+        self.introduce_guests()
+
+    def introduce_guests(self):
+        """A link-local address gives away its MAC address, so a denial must not depend on neighbour discovery."""
+        for guest in self.bed.guests.values():
+            if others := [other for other in self.bed.guests.values() if other is not guest]:
+                guest.ip("neighbour flush all", *(f"neighbour replace {other.link_local} lladdr {other.mac} dev eth0" for other in others))
+
+    def move(self, places):
+        """`places` has the node of some ports."""
+        if all(self.bed.guests[name].chassis.name == node for name, node in places.items()):
+            return
+        self.bed.move({self.bed.guests[name]: node for name, node in places.items()})
+        self.introduce_guests()
+        self.forget_connections()
+        self.turn = None
 
     def change(self, configuration):
         self.configuration = configuration
-        self.bed.apply(configuration, "--allow-delete=100000")
+        self.bed.write(configuration)  # the outside follows from its uplinks
+        self.bed.apply(as_written(configuration), "--allow-delete=100000")
+        self.forget_connections()
+
+    def forget_connections(self):
         for chassis in self.bed.chassis.values():
             chassis.run("ovs-appctl", "dpctl/flush-conntrack")
 
@@ -113,9 +129,7 @@ class World:
 
     def floating_ip(self, name, address):
         """Returns the address by which the outside reaches a port, and the turn in which it does."""
-        switch = self.configuration["switches"][name.split("/")[0]]
-        router = self.configuration.get("routers", {}).get(switch.get("router"), {})
-        outer = {inner: each for each, inner in router.get("floating-ips", {}).items()}
+        outer = {inner: each for each, inner in read.floating_ips(read.router_of(self.configuration, name.split("/")[0])).items()}
         if address in outer or version(address) == 6 or address.startswith("198."):
             return outer.get(address, address), None
         shared = [each for each in read.further_addresses(read.ports(self.configuration)[name]) if each in outer]
@@ -139,9 +153,11 @@ class World:
                         (outer, number or port) for outer, kind, number, _ in read.translations(self.configuration)
                         if kind in (None, protocol) and version(outer) == version(source)]
                 if None in (turn, source_turn) or turn == source_turn:
-                    found |= {Attempt(Connection(host, way, protocol, number, SIZE, source), target, port,
+                    # OVN may take a datagram from port 53 for its own answer.
+                    source_ports = [0] + [53] * (denies and protocol == "udp" and target is not None)
+                    found |= {Attempt(Connection(host, way, protocol, number, SIZE, source, source_port), target, port,
                                       source_turn if turn is None or way != address else turn, denies, way == address and self.is_unique(way))
-                              for way, number in ways if way != source or not denies}
+                              for way, number in ways if way != source or not denies for source_port in source_ports}
         return found
 
     def is_unique(self, address):
@@ -165,15 +181,24 @@ class World:
         for turn in sorted(turns, key=lambda each: each != self.turn):
             self.take_turn(turn)
             due = [attempt for attempt in attempts if attempt.holder in (None, turn)]
-            connections = list({attempt.connection for attempt in due})
-            self.bed.attempt({(each.source, each.source_address, each.address): each for each in connections}.values(), 0.4)
-            repeated = [each for each in connections for _ in range(self.repeats(each, most))]
-            outcomes = {}
-            for outcome in self.bed.attempt(repeated, timeout):
-                outcomes.setdefault(outcome.connection, []).append(outcome)
-            self.connections += len(repeated)
+            first = {(each.source, each.source_address, each.address): each for each, *_ in due if not each.source_port}
+            self.bed.attempt(first.values(), 0.4)
+            # Datagrams between the same two ports in opposite directions would pass as each other's replies.
+            rounds = {}
             for attempt in due:
-                hits[attempt] += [attempt.hits(outcome) for outcome in outcomes[attempt.connection]]
+                sent = attempt.connection
+                rounds.setdefault(sent.source_port == attempt.port and sent.source.name < attempt.target.name, []).append(attempt)
+            for some in rounds.values():
+                if any(each.connection.source_port for each in some):
+                    self.forget_connections()
+                connections = {attempt.connection for attempt in some}
+                repeated = [each for each in connections for _ in range(1 if each.source_port else self.repeats(each, most))]
+                outcomes = {}
+                for outcome in self.bed.attempt(repeated, timeout):
+                    outcomes.setdefault(outcome.connection, []).append(outcome)
+                self.connections += len(repeated)
+                for attempt in some:
+                    hits[attempt] += [attempt.hits(outcome) for outcome in outcomes[attempt.connection]]
         return hits
 
     def truths(self, checks, timeout=0.7, most=4):

@@ -40,7 +40,9 @@ def physnets(configuration):
 
 def gateways(configuration):
     """Yields (physnet, VLAN, address with prefix length) for each physical router that the configuration relies on."""
-    physical = [(switch, "subnet") for switch in switches(configuration) if "physnet" in switch and "router" not in switch]
+    routed = [port.get("switch") for router in configuration.get("routers", {}).values() for port in router.get("ports", {}).values()]
+    physical = [(switch, "subnet") for name, switch in configuration.get("switches", {}).items()
+                if "physnet" in switch and "router" not in switch and ("gateway" in switch or name not in routed)]
     for table, key in physical + [(uplink, "address") for uplink in uplinks(configuration)]:
         named = [ipaddress.ip_address(address) for address in as_list(table.get("gateway", []))]
         for network in (ipaddress.ip_interface(each).network for each in as_list(table.get(key, []))):

@@ -59,8 +59,18 @@ class Guest(Host):
         self.iface_id = iface_id
         self.chassis.vsctl("set", "Interface", self.tap, f'external_ids:iface-id="{iface_id}"')
 
-    def start_dhcp(self):
-        self.path("/etc/dhcpcd.conf").write_text(DHCPCD_CONF)
+    def move(self, chassis):
+        """Takes the running guest to another chassis. Its link goes down for a moment."""
+        self.chassis.vsctl("del-port", self.tap)
+        chassis.cables += 1
+        tap, self.tap = self.tap, f"port{chassis.cables}"
+        self.chassis.ip(f"link set dev {tap} down", f"link set dev {tap} netns {chassis.init.pid} name {self.tap}")
+        self.chassis = chassis
+        chassis.ip(f"link set dev {self.tap} up")
+        chassis.vsctl("add-port", "br-int", self.tap, "--", "set", "Interface", self.tap, f'external_ids:iface-id="{self.iface_id}"')
+
+    def start_dhcp(self, options=""):
+        self.path("/etc/dhcpcd.conf").write_text(DHCPCD_CONF + options)
         self.path("/etc/dhcpcd.exit-hook").write_text(EXIT_HOOK)
         self.path("/run/dhcp-events").touch()
         self.dhcp_client = self.start(

@@ -36,6 +36,7 @@ class Testbed:
         self.directory = Path(tempfile.mkdtemp(prefix="testbed.", dir=SCRATCH))
         self.file = self.directory / "kiln.toml"
         self.guests = {}  # by the name that boot() was given
+        self.dhcpcd_options = ""  # further lines for dhcpcd.conf
         self.services = set()  # the (protocol, port) that have been opened
         self.closed = set()  # the (host, protocol, port) that stop_listening() has closed
         programs = Release(self.release)
@@ -168,7 +169,7 @@ class Testbed:
         self.wait_until_bound(guests)
         if dhcp:
             for guest in guests:
-                guest.start_dhcp()
+                guest.start_dhcp(self.dhcpcd_options)
             for guest in guests:
                 guest.wait_until_configured()
         self.open_services()
@@ -180,6 +181,23 @@ class Testbed:
         guest.power_off()
         guest.chassis.vsctl("del-port", guest.tap)
         del self.guests[guest.name]
+
+    def move(self, places):
+        """Takes each guest to the chassis with the name that `places` has for it, and makes the network forget where it was."""
+        moved = [guest for guest, name in places.items() if guest.chassis.name != name]
+        if not moved:
+            return
+        for guest in moved:
+            guest.move(self.chassis[places[guest]])
+
+        def misplaced():
+            names = {row["_uuid"]: row["name"] for row in self.rows("Chassis", "sb")}
+            bound = {(row["logical_port"], names[row["chassis"]]) for row in self.rows("Port_Binding", "sb") if row["chassis"] and row["up"]}
+            return [guest for guest in moved if (guest.iface_id, guest.chassis.name) not in bound]
+        wait_for(lambda: not misplaced(), lambda: f"{misplaced()} to be bound")
+        for switch in [*self.chassis.values(), self.fabric]:
+            switch.run("ovs-appctl", "fdb/flush")
+        self.settle()
 
     def reattach(self, guest, port):
         """Points a guest's interface at a renamed port, as a workload's `attach` does. The guest notices nothing."""
