@@ -22,10 +22,11 @@ def tier_checks(name: str, app_port: int, trusted: str = "") -> str:
             + check("*", f"@{name}db", "1-65535", f'except = ["@{name}app"{trusted}]\nexpect = "deny"\n'))
 
 
-def tier_switches(number: int, router: str, sizes: tuple[int, int, int], groups: str = "") -> str:
+def tier_switches(number: int, router: str, sizes: tuple[int, int, int], groups: str = "", is_dual: bool = False) -> str:
     name = f"t{number}"
     return "".join(
-        f'[switches.{name}{tier}]\nsubnet = "10.{number >> 6}.{(number & 63) * 4 + position}.0/24"\n'
+        f'[switches.{name}{tier}]\nsubnet = ["10.{number >> 6}.{(number & 63) * 4 + position}.0/24"'
+        + f', "fd00:{number:x}:{position}::/64"' * is_dual + "]\n"
         f'router = "{router}"\ndns-domain = "{name}.internal"\n'
         f'ports."{tier}[1-{size}]" = {{ security-groups = ["{name}{tier}"{groups}] }}\n'
         for position, (tier, size) in enumerate(zip(("web", "app", "db"), sizes, strict=True)))
@@ -82,4 +83,21 @@ def company(tenants: int) -> Shape:
     return with_changes(network, checks, 3)
 
 
-SHAPES: dict[str, Callable[[int], Shape]] = {"company": company, "tiers": tiers, "hub": hub}
+def campus(tenants: int) -> Shape:
+    """Dual-stack tenants on one router with an uplink, beside common services. Only security groups keep them apart."""
+    network = ('[[routers.campus.uplink]]\nphysnet = "public"\naddress = ["198.18.0.2/16", "2001:db8:ffff::2/64"]\n'
+               'gateway = ["198.18.255.1", "2001:db8:ffff::1"]\nnodes = ["n1", "n2", "n3"]\nsnat = "auto"\n'
+               '[switches.common]\nsubnet = ["10.255.0.0/24", "fd00:ffff::/64"]\nrouter = "campus"\n'
+               'ports.resolver = { security-groups = ["resolver"] }\nports.jump = {}\nports.monitor = {}\n'
+               "[security-groups.resolver]\ningress = [{ udp = 53, tcp = 53 }]\n"
+               '[security-groups.managed]\n'
+               'ingress = [{ from = "common/jump", tcp = 22 }, { from = "common/monitor", tcp = 9100 }]\n')
+    checks = check("common/jump", "@managed", 22) + check("@managed", "common/resolver", 53)
+    for number in range(1, tenants + 1):
+        name = f"t{number}"
+        network += tier_switches(number, "campus", (3, 3, 2), ', "managed"', is_dual=True) + tier_groups(name, 8080)
+        checks += tier_checks(name, 8080, ', "common/*"')
+    return with_changes(network, checks, 3)
+
+
+SHAPES: dict[str, Callable[[int], Shape]] = {"company": company, "tiers": tiers, "hub": hub, "campus": campus}
