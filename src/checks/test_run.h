@@ -25,6 +25,7 @@ struct TestRun {
   std::string since = {};  ///< the commit that `reachability` compares with, or ""
   std::optional<Reachability> reachability = {};
   Duration took{};
+  std::size_t chassis = 1;  ///< that the sandbox ran for the probes
 
   bool passed() const {
     return rejected.empty() && std::ranges::all_of(checks, &CheckResult::passed) &&

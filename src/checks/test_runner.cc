@@ -26,6 +26,7 @@ Result<TestRun> run_test(const std::vector<CheckSpec>& selected, Testbed& testbe
   KILN_TRY_ASSIGN(Plan earlier_plan, planning.get());
   const auto run_new_checks = [&]() -> Result<> {
     KILN_TRY_ASSIGN(run.checks, run_checks(selected, testbed, explain, std::move(plan)));
+    run.chassis = testbed.running_chassis().size();
     run.failover = testbed.failover();
     KILN_TRY_ASSIGN(run.rejected, testbed.rejected_rows());
     return {};

@@ -35,7 +35,8 @@ kiln_layer(config RANK 5
     decoding/format_test.cc decoding/other_words_test.cc decoding/reference_test.cc decoding/schema_test.cc
     git/git_checkout_test.cc git/git_files_test.cc git/git_revision_test.cc git/git_squash_test.cc
     modules/modules_test.cc
-    sugar/dns_names_test.cc sugar/expand_uplink_test.cc sugar/generated_rows_test.cc sugar/range_test.cc
+    sugar/dns_bypass_test.cc sugar/dns_names_test.cc sugar/expand_uplink_test.cc
+    sugar/generated_rows_test.cc sugar/range_test.cc
     sugar/shorthands_test.cc sugar/workload_defaults_test.cc
     syntax/chunks_test.cc syntax/invisible_test.cc syntax/layout_test.cc syntax/meant_test.cc
     syntax/read_test.cc syntax/readable_test.cc

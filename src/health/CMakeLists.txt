@@ -6,4 +6,4 @@ kiln_layer(health RANK 6
     works_listeners.cc works_provider.cc works_refusals.cc works_sequence.cc works_tunnels.cc
   DEPENDS base ovsdb pki model match catalog rows network resources
   TESTS ../pki/workbench_for_test.cc ../resources/resource_for_test.cc ../resources/operation_text_for_test.cc
-    beside_test.cc host_checks_test.cc in_the_way_test.cc networks_test.cc opens_test.cc rejected_rows_test.cc service_warnings_test.cc works_listeners_test.cc works_test.cc)
+    beside_test.cc exchange_test.cc host_checks_test.cc in_the_way_test.cc networks_test.cc opens_test.cc rejected_rows_test.cc service_warnings_test.cc works_listeners_test.cc works_test.cc)

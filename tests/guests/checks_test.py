@@ -32,7 +32,7 @@ class GeneratedNetworks(unittest.TestCase):
 
 
 class UncertainReplies(unittest.TestCase):
-    """Where kiln does not decide, guests have both results."""
+    """Where kiln does not decide, or the node does, guests have both results."""
 
     releases = ("25.03",)
     NETWORK = """
@@ -76,7 +76,7 @@ policies.p = { priority = 100, match = "ip4.src == 10.0.1.12/31 && tcp", action 
         self.assertEqual(bed.failures([elsewhere]), [])
         self.assertFalse(any(bed.attempt([on_gateway], timeout=1.5)))
         check = {"from": "a/a2", "to": "203.0.113.2", "tcp": 80, "expect": "deny"}
-        self.assertEqual(start_test(configuration, [check], bed.release, bed.directory)()["checks"][0]["result"], "undecided")
+        self.assertEqual(start_test(configuration, [check], bed.release, bed.directory)()["checks"][0]["result"], "failed")
 
 
 class Guard(unittest.TestCase):

@@ -71,6 +71,12 @@ class Firewall(unittest.TestCase):
         sources = [("203.0.113.11", self.member.ip4), (self.closed.ip6, self.member.ip6), ("203.0.113.11", "10.0.4.9")]
         return [Connection(self.neighbour, target, "udp", 514, size=100, source_address=source) for target, source in sources]
 
+    def test_a_datagram_from_the_port_of_dns_does_not_pass_for_an_answer(self):
+        sent = [Connection(self.outer, "203.0.113.11", "udp", 53, size=100, source_port=53),
+                Connection(self.other, self.closed.ip4, "udp", 53, size=100, source_port=53),
+                Connection(self.member, self.other.ip4, "udp", 53, size=100, source_port=53)]
+        self.assertEqual([self.arrivals(each)[0] for each in sent], [False, False, True])
+
     def test_the_outside_cannot_pass_for_a_member(self):
         honest = [Connection(self.member, address, "udp", 514) for address in self.closed.addresses()]
         self.assertEqual(self.arrivals(*honest, *self.forged()), [True, True, False, False, False])

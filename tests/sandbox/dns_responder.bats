@@ -14,33 +14,45 @@ setup() {
 deny() { add "checks = [{ from = '$1', to = '$2', udp = '$3', expect = 'deny' }]"; }
 
 # bats test_tags=each-release
-@test "a denial of UDP names the datagrams from port 53 that pass, exactly where they do" {
-  add 'security-groups.db.ingress = []' 'switches.b.ports.b2.ip = "10.0.2.12"'
+@test "security groups drop datagrams from port 53, and a denial fails on a release where they cannot" {
+  add 'security-groups.db.ingress = []' 'switches.b.ports.b2.ip = "10.0.2.12"' "$uplink" 'routers.r.floating-ips."203.0.113.11" = "b/b1"'
   cp "$file" plain
   for release in "${releases[@]}"; do
-    for port in 53 5000; do
-      cp plain "$file"
-      deny b/b2 b/b1 "$port"
-      run -0 kiln test --ovn "$release"
-      noted=$(grep -c 'note: .*port 53 pass the ingress rules' <<< "$output" || true)
-      # This rule only makes kiln try the source port.
-      acl b other from-lport 5 'udp.src == 53' allow
-      run "-$noted" kiln test --ovn "$release"
-      [[ $output != *undecided* ]]
-      [[ $noted == 1 || ($release != 23.03 && $port == 5000) ]]
+    cp plain "$file"
+    deny '*' b/b1 1-65535
+    if [[ $release == 23.03 ]]; then
+      run -1 kiln test --ovn "$release"
+      shows "with udp.src 53*allowed: OVN 23.03*(CVE-2025-0650); use OVN 24.03.5, 24.09.2 or later, or set dns = false"
       add 'switches.b.dns = false' 'switches.a.dns = false'
-      run -0 kiln test --ovn "$release"
-      [[ $output != *note:* ]]
-    done
+    fi
+    run -0 kiln test --ovn "$release" -v
+    [[ $output != *note:* ]]
+    [[ $release == 23.03 ]] || shows "udp/53 with udp.src 53*dropped by ACL b/dns-bypass.drop"
   done
 }
 
-@test "a large check finds that datagram wherever a small one does" {
-  add 'security-groups.db.ingress = []' 'switches.b.ports.b2.ip = "10.0.2.12"'
-  acl b other from-lport 5 'udp.src == 53' allow
-  deny '*' b/b1 1-65535
-  run -1 kiln test
+@test "the drop spares what a group admits, and names still resolve" {
+  add 'security-groups.db.ingress = [{ from = "b/b2", udp = 53 }]' 'switches.b.ports."b[2-3]".ip = "10.0.2.{n+10}"'
+  add 'checks = [{ from = "b/b2", to = "b/b1", udp = 53, expect = "deny" }, { from = "b/b3", to = "b/b1", udp = 53, expect = "deny" },' \
+    '  { from = "b/b1", resolve = "b2.b.internal" }]'
+  # With this rule, only the datagrams from port 53 can fail a denial.
+  acl b other to-lport 5000 'udp.src != 53 && udp.dst == 53 && outport == "b-b1"' drop
+  run -1 kiln test --json-into result.json
+  [ "$(jq -c '[.checks[].passed]' result.json)" = "[false,true,true]" ]
   shows "b/b2 (10.0.2.12) → b/b1 (10.0.2.11) udp/53 with udp.src 53"
+}
+
+@test "a large check finds the hole in a plain ACL wherever a small one does, and names the cure" {
+  sed -i '/security-groups/d' "$file"
+  add 'switches.b.ports.b2.ip = "10.0.2.12"'
+  acl b closed to-lport 5 'outport == "b-b1" && ip' drop
+  cp "$file" plain
+  for claim in "b/b2 53" "* 1-65535"; do
+    cp plain "$file"
+    deny "${claim% *}" b/b1 "${claim#* }"
+    run -1 kiln test
+    shows "b/b2 (10.0.2.12) → b/b1 (10.0.2.11) udp/53 with udp.src 53*drop it in a ?from-lport? ACL"
+  done
 }
 
 @test "a drop for another source port costs no probes" {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# A router applies its load balancers only on the gateway chassis, which the sandbox is.
+# A router applies its load balancers only on the gateway chassis.
 # shellcheck disable=SC2154 # sandbox.bash sets $file and $root
 
 load sandbox
@@ -14,24 +14,24 @@ balance() {
 }
 check() { add "checks = [{ from = '$1', to = '$2', tcp = 443, expect = '$3' }]"; }
 
-@test "a denial is undecided if the request of another node comes back to the gateway" {
+@test "a denial fails if the request of another node comes back to the gateway" {
   for vip in 203.0.113.2 198.18.0.80; do
     balance "$vip" 10.0.2.11
     acl b x to-lport 100 'ip4.src == 10.0.1.0/24' drop
     check 'a/*' b/b1 deny
     run -1 kiln test
-    shows "via $vip*depends on the source's node: a router applies load balancer l"
+    shows "via $vip*partly allowed: it works with the source on another node"
     add 'switches.a.load-balancers = ["l"]'
     run -0 kiln test
   done
 }
 
-@test "a denial is undecided if a port has the address of the VIP" {
+@test "a denial fails if a port has the address of the VIP" {
   balance 10.0.2.11 10.0.2.12
   add 'switches.b.ports.b2.ip = "10.0.2.12"'
   check a/a1 b/b1 deny
   run -1 kiln test
-  shows "depends on the source's node"
+  shows "partly allowed: it works with the source on another node*went to b/b2"
 }
 
 @test "the uplink decides for an outside host, although the router has another physical network" {
@@ -63,11 +63,11 @@ check() { add "checks = [{ from = '$1', to = '$2', tcp = 443, expect = '$3' }]";
   shows "partly allowed: the SYN came from 203.0.113.2 port*a later segment from 10.0.1.11"
 }
 
-@test "a connection that works from the gateway is undecided, unless it comes from outside" {
+@test "a connection that works only from the gateway is partly allowed, unless it comes from outside" {
   balance 203.0.113.80 198.51.100.9
   add 'load-balancers.l.protocol = "udp"' 'checks = [{ from = "a/a1", to = "203.0.113.80", udp = 443 }]'
   run -1 kiln test
-  shows "depends on the source's node"
+  shows "it works with the source on the gateway node sandbox, but not with the source on a node without a gateway"
   balance 203.0.113.80 10.0.2.11
   check 198.51.100.7 203.0.113.80 allow
   run -0 kiln test
@@ -75,6 +75,6 @@ check() { add "checks = [{ from = '$1', to = '$2', tcp = 443, expect = '$3' }]";
 
 @test "a trace ends although the request would loop without its translation" {
   cp "$root/examples/bgp.toml" "$file"
-  run -1 kiln trace ls1/vm1 203.0.113.80 tcp/80
+  run -0 kiln trace ls1/vm1 203.0.113.80 tcp/80
   shows "load balancer web*selects a backend*ls1/vm2"
 }

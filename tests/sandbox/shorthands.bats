@@ -18,7 +18,14 @@ on_each_release() {
     "$@" "$release"
   done
 }
-passes() { kiln test --ovn "$1"; }
+# An example passes on the release that it names and on later ones. On an earlier one, it fails and names the cure.
+passes() {
+  local needed
+  needed=$(sed -n 's/^ovn = "\([0-9.]*\)".*/\1/p' "$file")
+  [[ $1 < $needed ]] || { kiln test --ovn "$1"; return; }
+  run -1 kiln test --ovn "$1"
+  shows "CVE-2025-0650); use OVN 24.03.5, 24.09.2 or later, or set dns = false*, 1 failed"
+}
 
 # deploy [RELEASE]: applies the file to a new sandbox.
 deploy() {
@@ -46,6 +53,8 @@ prints() { "${@:2}" | grep -x "$1"; }
       '[switches.outside]' 'physnet = "public"' '[routers.edge]' "$gateway" 'ports.out.switch = "outside"' 'ports.out.networks = ["203.0.113.2/24"]' \
       '[switches.web]' 'subnet = "10.0.1.0/24"' 'router = "edge"' 'ports.web1 = {}' \
       '[routers.private]' 'peers = ["edge"]' '[switches.db]' 'subnet = "10.0.2.0/24"' 'router = "private"' 'ports.db1 = {}' > "$file"
+    # Through a router with `options.chassis`, two guests on another node do not reach each other.
+    [[ $gateway != options.* ]] || sed -i 's/^ports.web1 = {}/ports.web1.options.requested-chassis = "n1"/' "$file"
     check db/db1 web/web1 'icmp = true'
     check db/db1 203.0.113.9 'icmp = true' deny
     check 203.0.113.9 db/db1 'icmp = true' deny

@@ -135,6 +135,7 @@ json test_json(const checks::TestRun& run) {
   json document{{"format_version", "1.0"},
                 {"passed", run.passed()},
                 {"ovn", run.version},
+                {"chassis", run.chassis},
                 {"down", run.down},
                 {"failover", run.down.empty() ? json() : failover_json(run.failover)},
                 {"since", run.since.empty() ? json() : json(run.since)},

@@ -1,0 +1,139 @@
+#!/usr/bin/env bats
+# What a sandbox does differently from real guests and services is probed, undecided or stated.
+# shellcheck disable=SC2016,SC2154 # a script contains `$`; sandbox.bash sets $file and $releases
+
+load sandbox
+load two_subnets
+
+setup() {
+  own_directory
+  two_subnets > "$file"
+}
+
+check() { add "checks = [{ $1 }]"; }
+balancer() { add "load-balancers.l = { router = 'r', vips = { '10.0.9.80:80' = 'b/b1:80' }, $1 }"; }
+
+# bats test_tags=smoke,each-release
+@test "a VIP does not pass if the answers to its health checks are dropped" {
+  balancer 'health-check = true'
+  check 'from = "a/a1", to = "load-balancer/l", tcp = 80'
+  cp "$file" plain
+  for release in "${releases[@]}"; do
+    cp plain "$file"
+    run -0 kiln test --ovn "$release"
+    add "switches.b.acls.no = { direction = 'from-lport', priority = 400, action = 'drop', options.apply-after-lb = 'true', match = 'inport == \"b-b1\" && tcp && ip4.dst == 10.0.2.0/24' }"
+    run -1 kiln test --ovn "$release"
+    shows "health check"
+  done
+}
+
+@test "a VIP that would reject without backends is no witness for a denial" {
+  balancer 'health-check = true, options.reject = "true"'
+  check 'from = "a/a1", to = "load-balancer/l", tcp = 80, expect = "deny"'
+  # This imitates a release that starts each monitor as offline.
+  ovn=$(kiln sandbox run --ovn 25.03 -- sh -c 'command -v ovn-sbctl')
+  while sleep 0.02; do
+    for socket in "$TMPDIR"/kiln-sandbox-*/ovnsb_db.sock; do
+      for row in $("$ovn" --timeout=1 --db "unix:$socket" --bare --columns=_uuid find Service_Monitor 'status!=offline'); do
+        "$ovn" --timeout=1 --db "unix:$socket" set Service_Monitor "$row" status=offline && touch was-offline
+      done
+    done
+  done 2> /dev/null 3>&- &
+  imitator=$!
+  for _ in {1..20}; do
+    run -1 kiln test --ovn 25.03
+    [[ $output != *undecided* && ! -e was-offline ]] || break
+  done
+  kill "$imitator"
+  [ -e was-offline ]
+  shows "allowed"
+}
+
+@test "verify fails for a VIP without a live backend" {
+  existing_ovn
+  two_subnets > "$file"
+  add "northbound.remote = '$OVN_NB_DB'" "southbound.remote = '$OVN_SB_DB'"
+  balancer 'health-check = true, health-check-options = { interval = "1", timeout = "1" }'
+  check 'from = "a/a1", to = "load-balancer/l", tcp = 80'
+  run -0 apply
+  for port in a-a1 b-b1; do ovs-vsctl add-port br-int "$port" -- set Interface "$port" type=dummy "external_ids:iface-id=$port"; done
+  is_offline() { [ "$(ovn-sbctl --bare --columns=status list Service_Monitor)" = offline ]; }
+  eventually 60 is_offline
+  run -1 kiln verify
+  shows "VIP 10.0.9.80:80 has no live backend"
+}
+
+@test "session affinity is stated as untested, and does not pass on the userspace datapath" {
+  balancer 'options.affinity_timeout = "60"'
+  check 'from = "a/a1", to = "load-balancer/l", tcp = 80'
+  run -0 kiln test
+  shows "note: the session affinity of load balancer l*was not tested"
+  add 'nodes.n1 = { address = "192.0.2.11", datapath = "netdev" }' 'ca.passphrase.env = "UNUSED"'
+  run -1 kiln test
+  shows "depends-on-node*undecided*loses the first connection of each client"
+}
+
+@test "a denial also tries the gateway that DHCP leaves out" {
+  add 'switches.a.dhcp-options.classless_static_route = ["172.30.0.0/24, 10.0.1.12"]'
+  check 'from = "a/a1", to = "b/b1", tcp = 22, expect = "deny"'
+  run -1 kiln test --json-into result.json
+  [ "$(jq -c '[.checks[0].probes[] | [.static_gateways, .verdict]]' result.json)" = '[[false,"deny"],[true,"allow"]]' ]
+}
+
+@test "IPv6 without advertisements needs static addresses" {
+  add 'switches.s = { subnet = ["10.0.5.0/24", "fd00:5::/64"], ports."s[1-2]" = {} }'
+  check 'from = "s/s1", to = "s/s2", tcp = 22'
+  run -0 kiln test
+  shows "no-advertisements*note: it assumes static IPv6 addresses on switch s"
+  sed -i 's/^switches.s = {/& router = "r",/' "$file"
+  run -0 kiln test
+  [[ $output != *static* ]]
+}
+
+@test "DHCP must also answer a renewal" {
+  acl a boot from-lport 500 'ip4.dst == 255.255.255.255 && udp.dst == 67' allow
+  acl a ssh from-lport 500 'tcp.dst == 22' allow-related
+  acl a no from-lport 400 ip drop
+  check 'from = "a/a1", dhcp = true'
+  run -1 kiln test
+  shows "renew"
+  sed -i 's/ip4.dst == 255.255.255.255 && //' "$file"
+  run -0 kiln test
+}
+
+@test "a VIP outside the uplink's network states the route that it needs" {
+  add "$uplink" 'load-balancers.l = { router = "r", vips = { "192.0.2.1:80" = "b/b1:80" } }'
+  check 'from = "198.51.100.7", to = "load-balancer/l", tcp = 80'
+  run -0 kiln test
+  shows "note: *route*192.0.2.1"
+}
+
+@test "the outside also tries a NAT rule whose match admits the connection" {
+  add "$uplink" 'routers.r.floating-ips."203.0.113.12" = "b/b1"' \
+    'routers.r.nat.n = { type = "dnat", external-ip = "203.0.113.11", logical-ip = "10.0.2.11", match = "tcp.dst == 8443" }'
+  check 'from = "198.51.100.7", to = "b/b1", tcp = [22, 8443]'
+  kiln test --ovn 25.03 --json-into result.json
+  [ "$(jq -r '[.checks[0].probes[] | "\(.via.address)/\(.port)"] | sort | join(" ")' result.json)" = "203.0.113.11/8443 203.0.113.12/22 203.0.113.12/8443" ]
+}
+
+@test "a resolver that nothing has is named, and no router is blamed" {
+  add 'switches.a.dns-servers = "10.0.1.53"'
+  check 'from = "a/a1", resolve = "b1.b.internal"'
+  run -1 kiln test
+  shows "nothing on switch a has 10.0.1.53"
+  [[ $output != *"its own address"* ]]
+}
+
+@test "a release that is newer than the tested ones gets a warning" {
+  run -0 kiln test --ovn 26.03
+  [[ $output != *"not tested"* ]]
+  # The same programs, of which ovn-northd gives another version.
+  real=$(kiln sandbox run --ovn 26.03 -- sh -c 'command -v ovn-northd')
+  newer=$PWD/cache/kiln/ovn/99.03.0
+  mkdir -p "$newer"
+  cp -r "${real%/*}" "${real%/bin/*}/format" "$newer"
+  ln -s "${real%/bin/*}"/{root,loader} "$newer"
+  sed -i '1a [ "$1" != --version ] || exec echo ovn-northd 99.03.0' "$newer/bin/ovn-northd"
+  XDG_CACHE_HOME=$PWD/cache run -0 kiln test --ovn 99.03
+  shows "warning: kiln was not tested with OVN 99.03.0; the newest tested release is OVN 26.03"
+}

@@ -1,0 +1,175 @@
+#!/usr/bin/env bats
+# A check holds only if it holds wherever its guests run.
+# shellcheck disable=SC2016,SC2154 # matches contain `$`; sandbox.bash sets $file and $releases
+
+load sandbox
+load two_subnets
+
+setup() {
+  own_directory
+  two_subnets > "$file"
+  add 'switches.a.ports.a2.ip = "10.0.1.12"'
+}
+
+# check FROM TO EXPECT [KEYS]
+check() { add "checks = [{ from = '$1', to = '$2', tcp = 22, expect = '$3'${4:+, $4} }]"; }
+nodes() {
+  add 'ca.passphrase.env = "UNUSED"'
+  for number; do add "nodes.n$number.address = '192.0.2.1$number'"; done
+}
+gateway() { add "${uplink/sandbox/n1}"; }
+# verdicts: those of the first probe in result.json, each with whether the ends were on one node.
+verdicts() { jq -r '[.checks[0].probes[0].placements[] | "\(.source_node == .target_node):\(.verdict)"] | unique | join(" ")' result.json; }
+drop_by_group() {
+  add 'port-groups.one.ports = ["a/a1"]' 'port-groups.two.ports = ["a/a2"]' \
+    "port-groups.one.acls.no = { direction = 'to-lport', priority = 100, match = '$1 && outport == @two', action = 'drop' }"
+}
+vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/24', ports.'v[1-2]' = {}${1:+, $1} }"; }
+
+# bats test_tags=smoke,each-release
+@test "a drop that holds only within one node fails its check, and the message names the placement" {
+  drop_by_group 'inport == @one && ip'
+  check @one @two deny
+  for release in "${releases[@]}"; do
+    run -1 kiln test --ovn "$release" --json-into result.json
+    shows "depends-on-node*it works with the ends on different nodes, but not with both ends on one node*dropped by ACL one/no"
+    [ "$(verdicts)" = "false:allow true:deny" ]
+  done
+  run -0 kiln trace a/a1 a/a2 tcp/22
+  shows "partly allowed: it works with the ends on different nodes"
+  sed -i 's/inport == @one && ip/ip4.src == $one_ip4/' "$file"
+  run -0 kiln test --json-into result.json
+  [ "$(jq .chassis result.json)" = 1 ]
+}
+
+@test "ports with a fixed node stay there, and one node has one placement" {
+  drop_by_group 'inport == @one && ip'
+  check @one @two deny
+  cp "$file" plain
+  nodes 1
+  run -0 kiln test
+  for node in n1 n2; do
+    cp plain "$file"
+    nodes 1 2 3
+    add 'switches.a.ports.a1.options.requested-chassis = "n1"' "switches.a.ports.a2.options.requested-chassis = '$node'"
+    run kiln test
+    [[ $status$node == 0n1 || $status$node == 1n2 ]]
+  done
+  shows "allowed"
+}
+
+@test "a packet from another node meets the from-lport ACLs of a VLAN again" {
+  vlan 'acls.apart = { direction = "from-lport", priority = 500, match = "ip4.dst == 172.20.0.0/24", action = "drop" }'
+  add 'port-groups.g.ports = ["v/v[1-2]"]' \
+    'port-groups.g.acls.out = { direction = "from-lport", priority = 2000, match = "inport == @g && ip", action = "allow-related" }'
+  check v/v1 v/v2 allow
+  run -1 kiln test --json-into result.json
+  shows "dropped by ACL v/apart"
+  [ "$(verdicts)" = "false:deny true:allow" ]
+  # Guests of the VLAN run only where it is.
+  nodes 1 2 3
+  add 'nodes.n1.bridges.br-trunk = { physnet = "trunk", port = "eth1" }'
+  run -0 kiln test
+}
+
+@test "VXLAN loses the sender's port" {
+  acl a no to-lport 100 'inport == "a-a1" && ip' drop
+  check a/a1 a/a2 deny
+  nodes 1 2 3
+  run -0 kiln test
+  add 'defaults.node.encap.types = ["vxlan"]'
+  run -1 kiln test
+  shows "VXLAN does not carry*it works with the ends on different nodes"
+}
+
+@test "a stateless reply passes only within one node" {
+  acl a request from-lport 1 'tcp.dst == 22' allow-stateless
+  acl a reply to-lport 2 'tcp.src == 22' allow-stateless
+  acl a closed to-lport 3 'ip4 && outport == "a-a1"' drop
+  acl a ssh to-lport 4 'tcp.dst == 22' allow-related
+  check a/a1 a/a2 allow
+  run -1 kiln test --json-into result.json
+  [ "$(verdicts)" = "false:deny true:allow" ]
+}
+
+@test "a large packet must fit the tunnel to the gateway" {
+  printf '%s\n' 'cluster.name = "lab"' > "$file"
+  gateway
+  check v/v1 198.51.100.7 allow 'size = 1500'
+  cp "$file" plain
+  vlan 'router = "r"'
+  run -1 kiln test
+  shows "set mtu = 1400*a packet of 1500 bytes does not fit a tunnel over an underlay of 1500"
+  cp plain "$file"
+  vlan 'router = "r", mtu = 1400'
+  run -0 kiln test
+}
+
+@test "an overlay with a large MTU states the underlay that it needs, unless the nodes give it" {
+  add 'switches.a.mtu = 1500'
+  check a/a1 a/a2 allow 'size = 1500'
+  run -0 kiln test
+  shows "note: it assumes an underlay with an MTU of at least 1558"
+  nodes 1 2 3
+  for number in 1 2 3; do
+    add "nodes.n$number.encap.ip = '10.9.0.$number'" "nodes.n$number.bridges.br-phys = { port = 'eth1', address = '10.9.0.$number/24', mtu = 1500 }"
+  done
+  run -1 kiln test
+  shows "does not fit a tunnel over an underlay of 1500"
+  sed -i '/br-phys/s/1500/9000/' "$file"
+  run -0 kiln test
+  [[ $output != *"it assumes an underlay"* ]]
+}
+
+@test "a path that is too long for the userspace datapath passes only on the kernel's" {
+  gateway
+  add 'routers.r.floating-ips = { "203.0.113.11" = "a/a1" }' 'switches.a.security-groups = "g"' 'security-groups.g.ingress = [{ tcp = 22 }]'
+  check 'a/*' 203.0.113.11 allow
+  run -0 kiln test --ovn 25.03
+  shows "note: it assumes the kernel datapath"
+  nodes 1 2 3
+  run -0 kiln test --ovn 25.03
+  [[ $output != *"kernel datapath"* ]]
+  add 'defaults.node.datapath = "netdev"'
+  run -1 kiln test --ovn 25.03
+  shows "undecided*more passes through connection tracking than the userspace datapath allows"
+}
+
+@test "a path through the gateways of two nodes is tried, also after a failover" {
+  add "${uplink/\"sandbox\"/\"n1\", \"n3\"}" 'switches.c = { subnet = "10.0.3.0/24", router = "q", ports.c1 = {} }' \
+    'routers.q.uplink = [{ physnet = "public", address = "203.0.113.3/24", gateway = "203.0.113.1", nodes = ["n2"], snat = "auto" }]' \
+    'routers.q.floating-ips = { "203.0.113.13" = "c/c1" }'
+  check a/a1 203.0.113.13 allow
+  run -0 kiln test --json-into result.json
+  (($(jq .chassis result.json) >= 3))
+  run -0 kiln test --down n1
+  run -1 kiln test --down n2
+}
+
+@test "a comparison does not call a connection closed that stays open between nodes" {
+  git init -q
+  git add "$file"
+  git -c user.name=t -c user.email=t@example.org commit -qm open
+  drop_by_group 'inport == @one && tcp.dst == 22'
+  run -0 kiln test --since HEAD
+  shows "newly denied*tcp/22, depending on the nodes of the ends"
+}
+
+@test "verify and the guard try each placement" {
+  existing_ovn
+  two_subnets > "$file"
+  add 'switches.a.ports.a2.ip = "10.0.1.12"' 'safety.on-failed-check = "refuse"' "northbound.remote = '$OVN_NB_DB'"
+  drop_by_group 'ip4.src == $one_ip4'
+  check @one @two deny
+  run -0 apply
+  sed -i 's/ip4.src == $one_ip4/inport == @one \&\& ip/' "$file"
+  run -4 apply
+  shows "it works with the ends on different nodes"
+  run -1 apply --on-failed-check report
+  run -1 kiln verify
+  shows "it works with the ends on different nodes"
+}
+
+@test "on generated networks of listed rows, one chassis gives the results of several" {
+  KILN=$KILN PYTHONDONTWRITEBYTECODE=1 "$BATS_TEST_DIRNAME/one_chassis.py" 26.03 1 4
+}
