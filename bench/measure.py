@@ -6,6 +6,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from dataclasses import dataclass
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 KILN = os.environ.get("KILN", str(ROOT / "build/release/kiln"))
@@ -29,6 +30,43 @@ def timed(*command, expect=(0,), output=None):
             sys.exit(f"{' '.join(command)}: exit code {child.returncode}\n{log.read().decode()}")
     both = (usage.ru_utime + usage.ru_stime) * 1000
     return wall, own, max(both - own, 0), usage.ru_maxrss / 1024
+
+
+@dataclass
+class Usage:
+    cpu: float  # in seconds
+    memory: float  # the peak of the sum, in MB
+
+
+def descendants(root: int) -> dict[int, Usage]:
+    """A process and all that it has started, each with its usage so far."""
+    found = {}
+    pending = [root]
+    while pending:
+        process = pathlib.Path(f"/proc/{pending.pop()}")
+        try:
+            stat = (process / "stat").read_text().rsplit(")", 1)[1].split()  # proc(5): utime, stime, rss
+            pending += [int(child) for task in process.glob("task/*/children") for child in task.read_text().split()]
+        except OSError:  # it has ended
+            continue
+        found[int(process.name)] = Usage((int(stat[11]) + int(stat[12])) / TICK, int(stat[21]) * os.sysconf("SC_PAGE_SIZE") / 1e6)
+    return found
+
+
+def usage_of(*command: str) -> Usage:
+    """Runs a command, and samples it and its daemons ten times a second."""
+    latest: dict[int, Usage] = {}
+    peak = 0.0
+    with tempfile.TemporaryFile("w+") as log, subprocess.Popen(command, stdout=log, stderr=log) as child:
+        while child.poll() is None:
+            running = descendants(child.pid)
+            latest |= running
+            peak = max(peak, sum(each.memory for each in running.values()))
+            time.sleep(0.1)
+        log.seek(0)
+        if child.returncode != 0:
+            sys.exit(f"{' '.join(command)}: exit code {child.returncode}\n{log.read()[-3000:]}")
+    return Usage(sum(each.cpu for each in latest.values()), peak)
 
 
 def lab(*words):

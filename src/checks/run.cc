@@ -74,16 +74,13 @@ void note_path_mtu(CheckResult& check) {
                            outcome.mtu));
 }
 
-void explain_dns_exemption(const Testbed& testbed, const Forwarding& forwarding, CheckResult& check) {
-  for (auto& [probe, outcome] : check.probes) {
-    if (!may_pass_as_dns_answer(probe) || outcome.verdict == Verdict::deny ||
-        outcome.verdict == Verdict::unknown)
-      continue;
-    Probe ordinary = probe;
-    ordinary.header.source_port = kEphemeralPorts.first;
-    if (std::ranges::all_of(forwarding.follow(ordinary), &Course::is_closed))
-      outcome.reason += (outcome.reason.empty() ? "" : "; ") + dns_exemption(testbed.version());
-  }
+/// A denial fails in the placement where the connection works, so that is the one to show.
+void show_working_placements(CheckResult& check) {
+  for (auto& [probe, outcome] : check.probes)
+    if (const auto working = outcome.working; working && !check.traffic.expects_allow()) {
+      outcome = *working;
+      outcome.verdict = Verdict::partial;
+    }
 }
 
 /// Without router advertisements, a guest does not ask for its IPv6 address.
@@ -123,6 +120,18 @@ void add_results(std::span<Examination> results, const Forwarding& forwarding, C
 }
 
 }  // namespace
+
+void explain_dns_exemption(const Testbed& testbed, const Forwarding& forwarding, ProbeResult& result) {
+  auto& [probe, outcome] = result;
+  if (!may_pass_as_dns_answer(probe) || outcome.verdict == Verdict::deny ||
+      outcome.verdict == Verdict::unknown)
+    return;
+  Probe ordinary = probe;
+  ordinary.header.source_port = kEphemeralPorts.first;
+  if (!std::ranges::all_of(forwarding.follow(ordinary), &Course::is_closed)) return;
+  outcome.reason += (outcome.reason.empty() ? "" : "; ") + dns_exemption(testbed.version());
+  if (outcome.path) outcome.path->decided_by.reset();
+}
 
 void judge_untranslated(const TrafficSpec& traffic, Outcome& outcome) {
   if (!outcome.untranslated || outcome.verdict != Verdict::allow) return;
@@ -170,7 +179,7 @@ Result<std::vector<CheckResult>> run_plan(const std::vector<CheckSpec>& checks, 
       check.problems.push_back("the gateway chassis `" + unknown_gateway +
                                "` is not a node, so kiln cannot know what it forwards");
     add_results(examined[at], plan.analysis().forwarding, check);
-    explain_dns_exemption(testbed, plan.analysis().forwarding, check);
+    show_working_placements(check);
     total += check.probes.size();
   }
   const bool explains_all =
@@ -189,6 +198,9 @@ Result<std::vector<CheckResult>> run_plan(const std::vector<CheckSpec>& checks, 
     testbed.progress()({fmt::format("tracing probe {} of {}", at + 1, traced.size()), at, traced.size()});
     KILN_TRY(examiner.explain(traced[at]->probe, traced[at]->outcome));
   }
+  for (CheckResult& check : results)
+    for (ProbeResult& result : check.probes)
+      explain_dns_exemption(testbed, plan.analysis().forwarding, result);
   KILN_TRY(testbed.check());
   return results;
 }
@@ -250,8 +262,7 @@ std::string verdict_text(const Outcome& outcome) {
                            : outcome.verdict == Verdict::partial ? "partly allowed"
                                                                  : "undecided";
   const bool is_fixed = outcome.placements.size() == 1 && !outcome.placements.front().text.empty();
-  return word +
-         (is_fixed && outcome.verdict != Verdict::allow ? " with " + outcome.placements.front().text : "") +
+  return word + (is_fixed ? " with " + outcome.placements.front().text : "") +
          (outcome.reason.empty() ? "" : ": " + outcome.reason);
 }
 

@@ -61,6 +61,8 @@ Result<std::vector<std::string>> changed_results(const std::vector<CheckSpec>& c
                                                  std::vector<CheckResult> earlier,
                                                  const std::vector<CheckResult>& results);
 
+/// Names the cause and the cure if a datagram has passed only because it is from port 53.
+void explain_dns_exemption(const Testbed& testbed, const Forwarding& forwarding, ProbeResult& result);
 /// For a check that expects `allow`, the simulated outside host must not stand in for missing SNAT.
 void judge_untranslated(const TrafficSpec& traffic, Outcome& outcome);
 

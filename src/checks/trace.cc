@@ -54,6 +54,10 @@ Result<Trace> trace(const std::string& from, const std::string& to, const Servic
     KILN_TRY(examiner.explain(probes[at], outcome));
     ProbeResult& shown = at == 0 ? result : result.others.emplace_back();
     shown = {probes[at], std::move(outcome)};
+    explain_dns_exemption(testbed, plan->analysis().forwarding, shown);
+    if (at > 0 || !result.outcome.working) continue;
+    ProbeResult& working = result.others.emplace_back(ProbeResult{first, *result.outcome.working});
+    KILN_TRY(examiner.explain(first, working.outcome));
   }
   return result;
 }

@@ -452,9 +452,12 @@ struct Desired {
   CaSpec ca;
   BgpSpec bgp;  ///< what a node's own comes over
   std::map<std::string, ClientSpec> clients;
-  std::map<std::string, NodeSpec> nodes;        ///< but those that are dead
-  std::map<std::string, NodeSpec> dead;         ///< powered off for good; the others let them go
-  std::map<std::string, NodeSpec> waiting;      ///< on machines that former nodes have to leave first
+  std::map<std::string, NodeSpec> nodes;    ///< but those that are dead
+  std::map<std::string, NodeSpec> dead;     ///< powered off for good; the others let them go
+  std::map<std::string, NodeSpec> waiting;  ///< on machines that former nodes have to leave first
+  /// For a sandbox: the configuration's nodes and its mode. Checks simulate those nodes.
+  std::map<std::string, NodeSpec> simulated_nodes;
+  Mode simulated_mode = Mode::offline;
   SshSpec ssh;                                  ///< [ssh]: what a node's own comes over
   std::map<std::string_view, SharedRows> rows;  ///< of the northbound, by the name of their kind
   GlobalSpec global;

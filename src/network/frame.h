@@ -34,12 +34,12 @@ struct Header {
 
 struct Frame {
   enum class Kind {
-    solicitation,     ///< An ARP request or a neighbour solicitation for `destination`.
-    advertisement,    ///< The answer of `source` to a solicitation.
-    request,          ///< A TCP SYN, a UDP datagram, an echo request or a router solicitation.
-    reply,            ///< A TCP SYN-ACK, a UDP datagram, an echo reply or a router advertisement.
-    data,             ///< The client's TCP segment with data, which also completes the handshake.
-    data_reply,       ///< The server's.
+    solicitation,   ///< An ARP request or a neighbour solicitation for `destination`.
+    advertisement,  ///< The answer of `source` to a solicitation.
+    request,        ///< A TCP SYN, a UDP datagram, an echo request or a router solicitation.
+    reply,          ///< A TCP SYN-ACK, a UDP datagram, an echo reply or a router advertisement.
+    data,        ///< The client's TCP segment with data, which completes the handshake, or its next request.
+    data_reply,  ///< The server's.
     acknowledgement,  ///< The client's TCP segment without data.
     refusal,          ///< A TCP RST or an ICMP error. It is only received.
   };

@@ -27,6 +27,13 @@ balancer() { add "load-balancers.l = { router = 'r', vips = { '10.0.9.80:80' = '
   done
 }
 
+@test "a health check may use the router's address on a release that supports it" {
+  balancer 'health-check = true, ip-port-mappings = { "10.0.2.11" = "b-b1:10.0.2.1" }'
+  check 'from = "a/a1", to = "load-balancer/l", tcp = 80'
+  run -0 kiln test --ovn 26.03
+  run -1 kiln test --ovn 25.03
+}
+
 @test "a VIP that would reject without backends is no witness for a denial" {
   balancer 'health-check = true, options.reject = "true"'
   check 'from = "a/a1", to = "load-balancer/l", tcp = 80, expect = "deny"'

@@ -22,7 +22,7 @@ deny() { add "checks = [{ from = '$1', to = '$2', udp = '$3', expect = 'deny' }]
     deny '*' b/b1 1-65535
     if [[ $release == 23.03 ]]; then
       run -1 kiln test --ovn "$release"
-      shows "with udp.src 53*allowed: OVN 23.03*(CVE-2025-0650); use OVN 24.03.5, 24.09.2 or later, or set dns = false"
+      shows "with udp.src 53*allowed: OVN 23.03*CVE-2025-0650); use OVN 24.03.5, 24.09.2 or later, or set dns = false"
       add 'switches.b.dns = false' 'switches.a.dns = false'
     fi
     run -0 kiln test --ovn "$release" -v
@@ -53,6 +53,8 @@ deny() { add "checks = [{ from = '$1', to = '$2', udp = '$3', expect = 'deny' }]
     run -1 kiln test
     shows "b/b2 (10.0.2.12) → b/b1 (10.0.2.11) udp/53 with udp.src 53*drop it in a ?from-lport? ACL"
   done
+  run -0 kiln trace b/b2 b/b1 udp/53
+  shows "denied*with udp.src 53*drop it in a ?from-lport? ACL"
 }
 
 @test "a drop for another source port costs no probes" {

@@ -17,6 +17,7 @@ nodes() {
   add 'ca.passphrase.env = "UNUSED"'
   for number; do add "nodes.n$number.address = '192.0.2.1$number'"; done
 }
+underlay() { add "nodes.n$1.encap.ip = '10.9.0.$1'" "nodes.n$1.bridges.br-phys = { port = 'eth1', address = '10.9.0.$1/24', mtu = 1500 }"; }
 gateway() { add "${uplink/sandbox/n1}"; }
 # verdicts: those of the first probe in result.json, each with whether the ends were on one node.
 verdicts() { jq -r '[.checks[0].probes[0].placements[] | "\(.source_node == .target_node):\(.verdict)"] | unique | join(" ")' result.json; }
@@ -32,11 +33,11 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   check @one @two deny
   for release in "${releases[@]}"; do
     run -1 kiln test --ovn "$release" --json-into result.json
-    shows "depends-on-node*it works with the ends on different nodes, but not with both ends on one node*dropped by ACL one/no"
+    shows "depends-on-node*it is denied with both ends on one node, but allowed with the ends on different nodes"
     [ "$(verdicts)" = "false:allow true:deny" ]
   done
   run -0 kiln trace a/a1 a/a2 tcp/22
-  shows "partly allowed: it works with the ends on different nodes"
+  shows "partly allowed: it works with the ends on different nodes*dropped by ACL one/no*Other connections*allowed with the ends on"
   sed -i 's/inport == @one && ip/ip4.src == $one_ip4/' "$file"
   run -0 kiln test --json-into result.json
   [ "$(jq .chassis result.json)" = 1 ]
@@ -55,7 +56,7 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
     run kiln test
     [[ $status$node == 0n1 || $status$node == 1n2 ]]
   done
-  shows "allowed"
+  shows "allowed with the source on node n1 and the target on node n2"
 }
 
 @test "a packet from another node meets the from-lport ACLs of a VLAN again" {
@@ -70,6 +71,11 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   nodes 1 2 3
   add 'nodes.n1.bridges.br-trunk = { physnet = "trunk", port = "eth1" }'
   run -0 kiln test
+  run -1 kiln test --down n1
+  shows "no node that is up has the physical network of v/v1"
+  sed -i "s/ports.'v\[1-2\]' = {}/ports = { v1 = {}, v2.options.requested-chassis = 'n3' }/" "$file"
+  run -1 kiln test
+  shows "n3 has no bridge for the physical network trunk"
 }
 
 @test "VXLAN loses the sender's port" {
@@ -79,7 +85,41 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   run -0 kiln test
   add 'defaults.node.encap.types = ["vxlan"]'
   run -1 kiln test
-  shows "VXLAN does not carry*it works with the ends on different nodes"
+  shows "VXLAN does not carry*allowed with the source on node n1 and the target on node n2"
+  # A sandbox has one chassis, but its checks are about the nodes.
+  kiln sandbox up
+  run -0 apply --sandbox
+  run -1 kiln verify --sandbox
+  shows "allowed with the source on node n1 and the target on node n2"
+}
+
+@test "VXLAN takes less of a packet than Geneve" {
+  nodes 1 2 3
+  for number in 1 2 3; do underlay "$number"; done
+  add 'switches.a.mtu = 1450'
+  check a/a1 a/a2 allow 'size = 1450'
+  run -1 kiln test
+  add 'defaults.node.encap.types = ["vxlan"]'
+  run -0 kiln test
+}
+
+@test "a load balancer on a VLAN drops the replies that another node routes" {
+  vlan 'router = "r", mtu = 1400'
+  check v/v1 a/a1 allow
+  run -0 kiln test
+  add 'load-balancers.l = { router = "r", vips = { "10.0.9.1:80" = "b/b1:80" } }'
+  run -1 kiln test
+  shows "switch ?v? has load balancer ?l?, so it drops the replies*partly allowed"
+}
+
+@test "the outside reaches a routed VLAN through the uplink" {
+  printf '%s\n' 'cluster.name = "lab"' "${uplink/sandbox/n1}" \
+    'switches.a = { subnet = "10.0.1.0/24", router = "r", ports.a1 = {} }' \
+    'routers.q.uplink = [{ physnet = "public", vlan = 30, address = "198.18.30.3/24", gateway = "198.18.30.1", nodes = ["n1"], inbound = ["198.19.0.0/24"] }]' \
+    'switches.v = { physnet = "public", vlan = 110, subnet = "198.19.0.0/24", mtu = 1400, router = "q", ports.v1 = {} }' \
+    'load-balancers.l = { router = "q", vips = { "10.8.1.80:22" = "v/v1:22" } }' > "$file"
+  check a/a1 v/v1 allow
+  run -0 kiln test
 }
 
 @test "a stateless reply passes only within one node" {
@@ -111,9 +151,7 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   run -0 kiln test
   shows "note: it assumes an underlay with an MTU of at least 1558"
   nodes 1 2 3
-  for number in 1 2 3; do
-    add "nodes.n$number.encap.ip = '10.9.0.$number'" "nodes.n$number.bridges.br-phys = { port = 'eth1', address = '10.9.0.$number/24', mtu = 1500 }"
-  done
+  for number in 1 2 3; do underlay "$number"; done
   run -1 kiln test
   shows "does not fit a tunnel over an underlay of 1500"
   sed -i '/br-phys/s/1500/9000/' "$file"
@@ -164,10 +202,10 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   run -0 apply
   sed -i 's/ip4.src == $one_ip4/inport == @one \&\& ip/' "$file"
   run -4 apply
-  shows "it works with the ends on different nodes"
+  shows "allowed with the ends on different nodes"
   run -1 apply --on-failed-check report
   run -1 kiln verify
-  shows "it works with the ends on different nodes"
+  shows "allowed with the ends on different nodes"
 }
 
 @test "on generated networks of listed rows, one chassis gives the results of several" {

@@ -20,7 +20,7 @@ check() { add "checks = [{ from = '$1', to = '$2', tcp = 443, expect = '$3' }]";
     acl b x to-lport 100 'ip4.src == 10.0.1.0/24' drop
     check 'a/*' b/b1 deny
     run -1 kiln test
-    shows "via $vip*partly allowed: it works with the source on another node"
+    shows "via $vip*partly allowed: it is denied with both ends on the gateway node sandbox, but allowed with the source on another node"
     add 'switches.a.load-balancers = ["l"]'
     run -0 kiln test
   done
@@ -31,7 +31,7 @@ check() { add "checks = [{ from = '$1', to = '$2', tcp = 443, expect = '$3' }]";
   add 'switches.b.ports.b2.ip = "10.0.2.12"'
   check a/a1 b/b1 deny
   run -1 kiln test
-  shows "partly allowed: it works with the source on another node*went to b/b2"
+  shows "partly allowed: it is denied with*but allowed with the source on another node"
 }
 
 @test "the uplink decides for an outside host, although the router has another physical network" {
@@ -61,6 +61,9 @@ check() { add "checks = [{ from = '$1', to = '$2', tcp = 443, expect = '$3' }]";
   check a/a1 10.9.9.9 allow
   run -1 kiln test --ovn 25.03
   shows "partly allowed: the SYN came from 203.0.113.2 port*a later segment from 10.0.1.11"
+  sed -i 's/tcp = /udp = /; s/^load-balancers.l = {/& protocol = "udp",/' "$file"
+  run -1 kiln test --ovn 25.03
+  shows "partly allowed: the first request came from 203.0.113.2 port*the next one from 10.0.1.11"
 }
 
 @test "a connection that works only from the gateway is partly allowed, unless it comes from outside" {

@@ -24,7 +24,7 @@ verdicts() { kiln trace --json "$@" | jq -r '[., .others[] | "\(.to_address) \(.
   [ "$(verdicts -6 a/pc b/db tcp/22)" = "fd00:2::5 allow" ]
   [ "$(verdicts a/pc b/db tcp/22 --ipv4)" = "10.0.2.5 deny" ]
   run -64 kiln trace -6 a/pc 10.0.2.5 tcp/22
-  shows "have addresses of IPv6"
+  shows "10.0.2.5? has no IPv6 address"
 }
 
 @test "a trace covers each VIP of a load balancer" {

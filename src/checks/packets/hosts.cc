@@ -34,10 +34,14 @@ Reached stage_of(FrameKind kind) {
   return kind == FrameKind::data_reply ? Reached::data_back : Reached::acknowledgement;
 }
 
-std::string loss_of(FrameKind kind, const std::string& receiver) {
+std::string loss_of(const Frame& frame, const std::string& receiver) {
+  const FrameKind kind = frame.kind;
   if (kind == FrameKind::request) return "the request did not arrive";
   if (kind == FrameKind::reply)
     return "the request arrived at " + receiver + ", but the reply did not come back";
+  if (frame.protocol != Protocol::tcp)
+    return receiver + " answered the first request, but " +
+           (kind == FrameKind::data ? "the next one did not arrive" : "its next reply did not come back");
   if (kind == FrameKind::data)
     return receiver + " answered the SYN, but the source's next segment did not arrive";
   if (kind == FrameKind::data_reply)
@@ -303,7 +307,7 @@ void Hosts::transmit(const Packet& packet, Conversation& conversation) {
       return testbed_.wire().send(hop.interface,
                                   with_link_header(frame, frame.source_mac, frame.destination_mac, hop.vlan));
     attempt.is_explained = attempt.lacks_neighbour = false;
-    note(stage_of(frame.kind), loss_of(frame.kind, attempt.receiver));
+    note(stage_of(frame.kind), loss_of(frame, attempt.receiver));
     return testbed_.wire().send(hop.interface, frame);
   }
   if (!is_forwarded) {
@@ -357,12 +361,18 @@ void Hosts::on_frame(const std::string& interface, const Frame& frame) {
     attempt.doubt = answer_depends_on_datapath(*attempt.probe, frame, port, forwarding_);
   if (frame.kind == FrameKind::refusal) return on_refusal(frame, conversation);
   // OVN itself answers some requests. Any other packet must be the one that is on its way.
-  const FrameKind awaited = conversation.last.frame.kind;
-  if (frame.kind != awaited && !(frame.kind == FrameKind::reply && awaited == FrameKind::request)) return;
+  const Frame& awaited = conversation.last.frame;
+  Frame received = frame;
+  // Only TCP shows which part of its conversation a packet is.
+  if (frame.protocol != Protocol::tcp && frame.is_from_client() == awaited.is_from_client())
+    received.kind = awaited.kind;
+  if (received.kind != awaited.kind &&
+      !(frame.kind == FrameKind::reply && awaited.kind == FrameKind::request))
+    return;
   if (frame.is_from_client())
-    on_client_packet(interface, port, frame, conversation);
+    on_client_packet(interface, port, received, conversation);
   else
-    on_server_packet(interface, port, frame, conversation);
+    on_server_packet(interface, port, received, conversation);
 }
 
 bool Hosts::take_questions_between_routers() {
@@ -483,9 +493,12 @@ void Hosts::on_client_packet(const std::string& interface, const Port* port, con
   if (client != conversation.client)
     return end_with(
         attempt, false,
-        fmt::format("the SYN came from {} port {}, but a later segment from {} port {}, so the target "
-                    "resets the connection",
-                    conversation.client.ip.text(), conversation.client.port, client.ip.text(), client.port));
+        fmt::format(
+            frame.protocol == Protocol::tcp
+                ? fmt::runtime("the SYN came from {} port {}, but a later segment from {} port {}, so the "
+                               "target resets the connection")
+                : fmt::runtime("the first request came from {} port {}, but the next one from {} port {}"),
+            conversation.client.ip.text(), conversation.client.port, client.ip.text(), client.port));
   if (frame.kind == FrameKind::acknowledgement) return complete(attempt);
   if (attempt.arrivals != nullptr && attempt.receiver.empty()) {
     const std::pair own(attempt.source_port, attempt.ttl);
@@ -568,10 +581,14 @@ void Hosts::on_server_packet(const std::string& interface, const Port* port, con
                     fmt::format("a reply of {} bytes exceeds the MTU of {}, and its sender is not told",
                                 frame.size, interface));
   attempt.answer = frame.payload;
-  if (frame.protocol != Protocol::tcp) return complete(attempt);
+  // Connection tracking and NAT treat the later packets of any flow differently from its first.
+  const bool is_tcp = frame.protocol == Protocol::tcp;
+  if (!is_tcp &&
+      (frame.kind != FrameKind::reply || attempt.receiver.empty() || probe.exchange != Exchange::connection))
+    return complete(attempt);
   Frame next = request;
   next.kind = frame.kind == FrameKind::reply ? FrameKind::data : FrameKind::acknowledgement;
-  next.size = frame.kind == FrameKind::reply ? probe.size : 0;
+  next.size = is_tcp && frame.kind == FrameKind::reply ? probe.size : 0;
   send({attempt.hop, std::move(next)}, conversation);
 }
 

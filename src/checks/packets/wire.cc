@@ -18,6 +18,7 @@ namespace {
 
 /// See pcap-savefile(5).
 constexpr std::size_t kCaptureHeaderSize = 24, kRecordHeaderSize = 16, kRecordLengthOffset = 8;
+constexpr std::size_t kMacSize = 6;
 
 std::unexpected<Error> capture_failure(const std::string& interface, int number) {
   return fail(ErrorCode::unreachable, "cannot read the frames of the sandbox's interface for " + interface +
@@ -59,9 +60,7 @@ void Wire::send(const std::string& interface, std::string_view bytes) {
 /// `from` is the chassis that has sent the frame, unless an outside host has.
 void Wire::switch_frame(const std::string& interface, std::string_view bytes,
                         std::optional<std::size_t> from) {
-  constexpr std::size_t kMacSize = 6;
   const auto destination = static_cast<Mac>(from_bytes(bytes.substr(0, kMacSize)));
-  if (from) learn(interface, static_cast<Mac>(from_bytes(bytes.substr(kMacSize, kMacSize))), *from);
   const auto known = macs_.find({interface, destination});
   for (const auto& [chassis, position] : positions_.at(interface))
     if (chassis != from && destination != kOutsideMac && (known == macs_.end() || known->second == chassis))
@@ -110,7 +109,12 @@ void Wire::take(std::size_t position, std::string_view bytes, const Receive& rec
   if (link.device.role == Role::loop) return queued_.push_back({position, std::string(bytes)});
   const std::optional<Frame> frame =
       network::decode(link.interface == kUnderlayInterface ? inside_tunnel(bytes) : bytes);
-  if ((!frame || receive(link.interface, *frame)) && link.device.role == Role::cable)
+  const bool is_cable = link.device.role == Role::cable;
+  // An answer that `receive` sends must not be flooded.
+  if (is_cable)
+    learn(link.interface, static_cast<Mac>(from_bytes(bytes.substr(kMacSize, kMacSize))),
+          link.device.chassis);
+  if ((!frame || receive(link.interface, *frame)) && is_cable)
     switch_frame(link.interface, bytes, link.device.chassis);
 }
 

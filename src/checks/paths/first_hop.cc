@@ -106,10 +106,7 @@ const RouterLink* only_gateway(const End& host, const Network& network) {
       port.unused_gateway || std::ranges::count_if(port.addresses, is_of_family) != 1)
     return nullptr;
   const RouterLink& link = on.routers.front();
-  const auto is_default = [&](const HostRoute& route) {
-    return route.prefix.length == 0 && route.gateway &&
-           (link.port.is_assigned(*route.gateway) || route.gateway == link_local_of(link.mac));
-  };
+  const auto is_default = [&](const HostRoute& route) { return link.takes_default(route); };
   const auto is_usual = [&](const HostRoute& route) {
     return is_default(route) || route == HostRoute{*address.subnet};
   };

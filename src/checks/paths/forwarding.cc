@@ -174,6 +174,22 @@ const std::vector<FirstHop>& Forwarding::hops_of_physical_router(const Ip& desti
   const auto [known, is_new] = physical_routes_.try_emplace(destination);
   std::vector<FirstHop>& hops = known->second;
   if (!is_new || destination.is_link_local()) return hops;
+  const auto add_uplinks = [&](const auto& may_route) {
+    for (const auto& [uuid, each] : network().physical_switches())
+      for (const RouterLink& link : each->routers)
+        if (may_route(uuid, link) && exposes(each->localnets.front(), link, destination))
+          hops.push_back(hop_from_outside(each->localnets.front(), destination, &link));
+  };
+  // The physical routers are not on a network whose guests have a router of OVN as their gateway.
+  for (const Port* const guest : network().users(destination))
+    for (const HostRoute& route :
+         guest->address(destination).value_or(HostAddress{}).routes.value_or(std::vector<HostRoute>()))
+      for (const RouterLink& gateway : network().switches().at(guest->on).routers)
+        if (gateway.takes_default(route) && !network().switches().at(guest->on).localnets.empty())
+          add_uplinks([&](const Uuid& on, const RouterLink& link) {
+            return on != guest->on && link.router == gateway.router;
+          });
+  if (!hops.empty()) return hops;
   const std::vector<Uuid> owners = network().physical_owners(destination);
   for (const Uuid& on : owners) {
     const Switch& each = network().switches().at(on);
@@ -182,11 +198,8 @@ const std::vector<FirstHop>& Forwarding::hops_of_physical_router(const Ip& desti
     hops.push_back(hop_from_outside(each.localnets.front(), destination,
                                     router == each.routers.end() ? nullptr : &*router));
   }
-  if (!owners.empty() || network().is_outside(destination)) return hops;
-  for (const auto& [uuid, each] : network().physical_switches())
-    for (const RouterLink& link : each->routers)
-      if (exposes(each->localnets.front(), link, destination))
-        hops.push_back(hop_from_outside(each->localnets.front(), destination, &link));
+  if (owners.empty() && !network().is_outside(destination))
+    add_uplinks([](const Uuid&, const RouterLink&) { return true; });
   return hops;
 }
 

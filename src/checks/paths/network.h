@@ -24,6 +24,12 @@ struct RouterLink {
   std::vector<Prefix> networks = {};
   const network::Row* row = nullptr;  ///< the router port
   Port port = {};                     ///< the switch port that leads to it, with the router's addresses
+
+  /// True if this is a default route by that router port.
+  bool takes_default(const HostRoute& route) const {
+    return route.prefix.length == 0 && route.gateway &&
+           (port.is_assigned(*route.gateway) || route.gateway == link_local_of(mac));
+  }
 };
 
 /// A port that leads to hosts outside OVN: a localnet port, or an `l2gateway` or `vtep` port for unknown

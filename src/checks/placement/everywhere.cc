@@ -175,8 +175,17 @@ Outcome Everywhere::combine(std::vector<Trial> trials, const std::vector<Layout>
   const bool differs = std::ranges::count(trials, outcome.verdict, verdict_of) != std::ssize(trials);
   for (const Trial& trial : differs || layouts.size() == 1 ? trials : std::vector<Trial>())
     outcome.placements.emplace_back(layouts[trial.layout].placement).verdict = trial.outcome.verdict;
+  if (outcome.verdict != Verdict::allow && !layouts[shown.layout].obstacle.empty())
+    outcome.reason += "; " + layouts[shown.layout].obstacle;
   if (!differs) return outcome;
   const std::string& text = layouts[shown.layout].placement.text;
+  if (works != trials.end() && outcome.verdict == Verdict::deny) {
+    Outcome working = works->outcome;
+    working.placements = outcome.placements;
+    working.reason =
+        fmt::format("it is denied with {}, but allowed with {}", text, layouts[works->layout].placement.text);
+    outcome.working = std::make_shared<const Outcome>(std::move(working));
+  }
   if (outcome.verdict == Verdict::deny) outcome.verdict = Verdict::partial;
   outcome.reason = outcome.verdict == Verdict::partial && works != trials.end()
                        ? fmt::format("it works with {}, but not with {}: {}",

@@ -121,15 +121,10 @@ std::vector<std::string> Placements::fixed_nodes(const Port& port) const {
   return nodes;
 }
 
-/// A guest of a physical network runs only on the nodes that have that network.
 bool Placements::can_run_on(const Port& port, const std::string& node) const {
   if (const std::vector<std::string> fixed = fixed_nodes(port); !fixed.empty())
     return std::ranges::count(fixed, node) > 0;
-  const std::vector<Localnet>& localnets = analysis_.network.switches().at(port.on).localnets;
-  const Equipment equipment = testbed_.chassis().equipment_of(node);
-  return localnets.empty() || std::ranges::any_of(localnets, [&](const Localnet& localnet) {
-           return !equipment.unmapped.contains(localnet.physnet);
-         });
+  return testbed_.chassis().suits(node, analysis_.network.switches().at(port.on));
 }
 
 bool Placements::is_free(const Port& port) const {
@@ -170,13 +165,18 @@ Layout Placements::layout_of(const Participants& participants, const std::string
     layout.node_of[name] = position->second;
   };
   for (const std::string& node : participants.gateways) put(gateway_seat(node), node);
-  if (participants.source != nullptr) put(participants.source->label, source);
+  const auto put_port = [&](const Port& port, const std::string& node) {
+    put(port.label, node);
+    if (const Switch& on = analysis_.network.switches().at(port.on); !testbed_.chassis().suits(node, on))
+      layout.obstacle = node + " has no bridge for the physical network " + on.localnets.front().physnet;
+  };
+  if (participants.source != nullptr) put_port(*participants.source, source);
   for (const Port* const port : participants.targets) {
     const auto suits = [&](const std::string& node) { return can_run_on(*port, node); };
     const auto first = std::ranges::find_if(nodes, suits);
     std::string node = suits(target) || first == nodes.end() ? target : *first;
     if (participants.source != nullptr && port->is_local) node = source;
-    put(port->label, node);
+    put_port(*port, node);
     if (layout.placement.target_node != target) layout.placement.target_node = node;
   }
   layout.placement.text =

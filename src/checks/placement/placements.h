@@ -29,6 +29,7 @@ struct Layout {
   Placement placement;
   std::vector<Equipment> nodes = {};                ///< each needs a chassis of its own
   std::map<std::string, std::size_t> node_of = {};  ///< a position in `nodes`, by the names of Seats
+  std::string obstacle = {};                        ///< a physical network that the node of an end lacks
 };
 
 class Placements {

@@ -507,7 +507,11 @@ Result<Probe> single_probe(const std::string& from, const std::string& to, const
   for (const auto& [text, side] :
        {std::pair(&from, &source), std::pair<const std::string*, const Side*>(&to, &target)}) {
     if (!side->problems.empty()) return fail(ErrorCode::not_found, side->problems.front());
-    if (side->ends.empty()) return fail(ErrorCode::not_found, '`' + *text + "` has no IP address");
+    if (std::ranges::none_of(side->ends, [&](const End& end) { return end.ip.v6 == v6.value_or(end.ip.v6); }))
+      return fail(ErrorCode::not_found, fmt::format("`{}` has no {} address", *text,
+                                                    !v6   ? "IP"
+                                                    : *v6 ? "IPv6"
+                                                          : "IPv4"));
     const End& first = *side->ends.begin();
     if (const End& last = *side->ends.rbegin(); first.port != last.port && first.ip != last.ip)
       return fail(ErrorCode::not_found,
@@ -526,8 +530,7 @@ Result<Probe> single_probe(const std::string& from, const std::string& to, const
         probe->service = service;
         return through_floating_addresses(*probe, forwarding).front();
       }
-  return fail(ErrorCode::not_found, "FROM and TO must be different, and have addresses of " +
-                                        (v6 ? fmt::format("IPv{}", *v6 ? 6 : 4) : "one IP family"));
+  return fail(ErrorCode::not_found, "FROM and TO must be different, and have addresses of one IP family");
 }
 
 }  // namespace kiln::checks

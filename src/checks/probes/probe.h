@@ -179,6 +179,8 @@ struct Outcome : Sent {
   std::shared_ptr<const Seats> seats = {};  ///< when it was sent; null if the result cannot depend on them
   /// Set if their verdicts differ, or if the nodes of the ends are fixed.
   std::vector<Placement> placements = {};
+  /// If it is denied in one placement, and works in another: the outcome there, whose reason names both.
+  std::shared_ptr<const Outcome> working = {};
 };
 
 inline Outcome without_packets(Verdict verdict, std::string reason) {

@@ -1,5 +1,7 @@
 #include "checks/testbed/adapt.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstdint>
 #include <map>
@@ -14,6 +16,7 @@
 #include "checks/probes/limits.h"
 #include "model/id.h"
 #include "network/ports.h"
+#include "network/translations.h"
 #include "ovsdb/operation.h"
 #include "ovsdb/value.h"
 
@@ -39,6 +42,8 @@ class Adaptation {
     for (const auto& [uuid, row] : table_in(tables_, "Logical_Switch"))
       adapt_map("Logical_Switch", uuid, row, "other_config");
     for (const network::Row& port : model_.all(catalog::logical_switch_port())) adapt_port(port);
+    for (const network::Row& port : model_.all(catalog::logical_router_port()))
+      for (const Ip& ip : network::ips_of(port)) router_addresses_.emplace(ip, port.parent);
     for (const auto& [uuid, row] : table_in(tables_, "Load_Balancer")) adapt_balancer(uuid, row);
     for (const auto& [uuid, row] : table_in(tables_, "QoS"))
       update("QoS", uuid, {{"bandwidth", ovsdb::Value::string_map({})}});
@@ -99,8 +104,49 @@ class Adaptation {
     ovsdb::Row copy;
     for (const char* const name : {"vips", "protocol", "ip_port_mappings", "health_check"})
       if (!ovsdb::column(row, name).empty()) copy[name] = ovsdb::column(row, name);
-    changes_.emplace_back(ovsdb::Insert{"Load_Balancer", std::move(copy), {}, ""});
+    const std::string name = fmt::format("monitored{}", changes_.size());
+    const std::vector<Uuid> routers = routers_that_monitor(uuid);
+    if (!routers.empty()) use_unreachable_vips(copy);
+    changes_.emplace_back(ovsdb::Insert{"Load_Balancer", std::move(copy), {}, name});
+    for (const Uuid& router : routers)
+      changes_.emplace_back(ovsdb::Mutate{
+          "Logical_Router", ovsdb::by_uuid(router), {{"load_balancer", "insert", ovsdb::NamedUuid{name}}}});
     update("Load_Balancer", uuid, {{"health_check", {}}});
+  }
+
+  /// A health check can use the address of a router only if its load balancer is on that router.
+  std::vector<Uuid> routers_that_monitor(const Uuid& uuid) const {
+    const network::Row* const balancer = model_.find(catalog::load_balancer(), uuid);
+    std::set<Ip> sources;
+    for (const auto& [backend, text] : balancer->map("ip-port-mappings"))
+      if (const std::optional<Ip> source = network::read_backend_mapping(text).source)
+        sources.insert(*source);
+    std::vector<Uuid> routers;
+    for (const Ip& source : sources)
+      for (auto [at, end] = router_addresses_.equal_range(source); at != end; ++at)
+        if (std::ranges::count(model_.load_balancers_of(*at->second), balancer) > 0)
+          routers.push_back(at->second->uuid);
+    return routers;
+  }
+
+  /// Gives each health check of the copy a VIP in 0.0.0.0/8 or ::/96, where no packet goes.
+  void use_unreachable_vips(ovsdb::Row& copy) {
+    const TextMap backends = ovsdb::column(copy, "vips").as_string_map();
+    TextMap vips;
+    std::vector<ovsdb::Atom> checks;
+    for (const Uuid& check : ovsdb::column(copy, "health_check").as_uuids()) {
+      const auto vip =
+          backends.find(text_in(table_in(tables_, "Load_Balancer_Health_Check").at(check), "vip"));
+      if (vip == backends.end()) continue;
+      const std::string unused =
+          network::ServiceAddress{{vip->first.starts_with('['), changes_.size()}, 1}.text();
+      const std::string name = fmt::format("check{}", changes_.size());
+      vips[unused] = vip->second;
+      checks.emplace_back(ovsdb::NamedUuid{name});
+      changes_.emplace_back(ovsdb::Insert{"Load_Balancer_Health_Check", {{"vip", unused}}, {}, name});
+    }
+    copy["vips"] = ovsdb::Value::string_map(vips);
+    copy["health_check"] = ovsdb::Value::set(std::move(checks));
   }
 
   void adapt_port(const network::Row& port) {
@@ -160,6 +206,7 @@ class Adaptation {
   network::Model model_;
   const Chassis& chassis_;
   ovsdb::Transaction changes_;
+  std::multimap<Ip, const network::Row*> router_addresses_;
 };
 
 }  // namespace

@@ -36,7 +36,7 @@ std::string unknown_gateway_chassis(const network::Model& model, const Chassis& 
 /// - A virtual port moves to a switch of its own, so that its parents answer for its addresses and its groups
 ///   keep them.
 /// - Load balancers lose their session affinity, and rates and numbers of connections their limits.
-/// - Health checks move to a copy of their load balancer that nothing applies. So every backend is online,
+/// - Health checks move to a copy of their load balancer that no packet meets. So every backend is online,
 ///   whatever status a release of OVN gives a new monitor.
 /// - A router that speaks BGP gets default routes instead, so ovn-controller never touches this machine's
 ///   routing tables.

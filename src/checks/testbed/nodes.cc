@@ -33,11 +33,12 @@ Equipment Equipment::on(const std::set<std::string>& physnets) const {
 
 Chassis::Chassis(const Desired& desired, std::set<std::string> down, const engine::LiveRows* live)
     : down_(std::move(down)),
-      tunnel_overhead_(health::tunnel_overhead(NodeSpec(), "")),
-      knows_all_(desired.mode() == Mode::hosts) {
-  for (const auto& [name, node] : desired.nodes) add_node(node);
+      knows_all_(desired.mode() == Mode::hosts || desired.simulated_mode == Mode::hosts) {
+  for (const auto* const nodes : {&desired.nodes, &desired.simulated_nodes})
+    for (const auto& [name, node] : *nodes) add_node(node);
   for (const auto& [name, node] : desired.dead) nodes_[name] = {};
   if (live != nullptr) add_live_chassis(live->southbound);
+  if (tunnel_overhead_ == 0) tunnel_overhead_ = health::tunnel_overhead(NodeSpec(), "");
   for (const auto& [name, node] : nodes_) {
     if (node.is_running && is_up(name)) hosts_.push_back(name);
     mapped_.insert(node.physnets.begin(), node.physnets.end());
@@ -56,10 +57,8 @@ void Chassis::add_node(const NodeSpec& spec) {
   if (const auto macs = spec.controller_options.find("ovn-chassis-mac-mappings");
       macs != spec.controller_options.end())
     node.with_own_mac = physnets_in(macs->second);
-  if (std::ranges::count(spec.encap.types, "geneve") == 0) encap_ = "vxlan";
   const std::vector<std::string> endpoints = spec.encap_ips();
-  for (const std::string& ip : endpoints)
-    tunnel_overhead_ = std::max(tunnel_overhead_, health::tunnel_overhead(spec, ip));
+  add_tunnels(spec, endpoints);
   const auto limit = [&](const std::string& network, int mtu) {
     int& least = mtus_.try_emplace(network, mtu).first->second;
     least = std::min(least, mtu);
@@ -89,13 +88,24 @@ void Chassis::add_live_chassis(const ovsdb::Tables& southbound) {
     node.with_own_mac = physnets_in(settings["ovn-chassis-mac-mappings"]);
     host_names_[text_in(row, "hostname")] = name;
     datapaths_.insert(settings["datapath-type"] == "netdev" ? "netdev" : "system");
-    const auto is_vxlan = [&](const Uuid& encap) {
-      return encaps.contains(encap) && text_in(encaps.at(encap), "type") == "vxlan";
-    };
-    if (const std::vector<Uuid> own = ovsdb::column(row, "encaps").as_uuids();
-        !own.empty() && std::ranges::all_of(own, is_vxlan))
-      encap_ = "vxlan";
+    NodeSpec tunnels;
+    tunnels.encap.types.clear();
+    std::vector<std::string> endpoints;
+    for (const Uuid& encap : ovsdb::column(row, "encaps").as_uuids())
+      if (encaps.contains(encap)) {
+        tunnels.encap.types.push_back(text_in(encaps.at(encap), "type"));
+        endpoints.push_back(text_in(encaps.at(encap), "ip"));
+      }
+    add_tunnels(tunnels, endpoints);
   }
+}
+
+void Chassis::add_tunnels(const NodeSpec& spec, const std::vector<std::string>& endpoints) {
+  if (std::ranges::count(spec.encap.types, "geneve") == 0 &&
+      std::ranges::count(spec.encap.types, "vxlan") > 0)
+    encap_ = "vxlan";
+  for (const std::string& ip : endpoints)
+    tunnel_overhead_ = std::max(tunnel_overhead_, health::tunnel_overhead(spec, ip));
 }
 
 /// A chassis may also be named by a fully qualified host name that begins with the name of its node.
@@ -137,6 +147,13 @@ Equipment Chassis::equipment_of(const std::string& node) const {
   std::ranges::set_difference(mapped_, found->second.physnets,
                               std::inserter(equipment.unmapped, equipment.unmapped.end()));
   return equipment;
+}
+
+bool Chassis::suits(const std::string& node, const Switch& on) const {
+  const Equipment equipment = equipment_of(node);
+  return on.localnets.empty() || std::ranges::any_of(on.localnets, [&](const Localnet& localnet) {
+           return !equipment.unmapped.contains(localnet.physnet);
+         });
 }
 
 std::optional<int> Chassis::mtu_of(const std::string& physnet) const {

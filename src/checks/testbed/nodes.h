@@ -13,6 +13,8 @@
 
 namespace kiln::checks {
 
+struct Switch;
+
 /// The settings in which nodes can differ, and that decide how they forward.
 struct Equipment {
   std::set<std::string> unmapped = {};      ///< the physical networks that only other nodes have
@@ -51,6 +53,8 @@ class Chassis {
   const std::vector<std::string>& hosts() const { return hosts_; }
   static bool has_name(const std::string& node) { return !node.starts_with("other node "); }
   Equipment equipment_of(const std::string& node) const;
+  /// True if a guest of this switch can run there. One of a physical network needs a node that has it.
+  bool suits(const std::string& node, const Switch& on) const;
 
   /// "vxlan" if a tunnel of the deployment has that type, which carries less than "geneve".
   const std::string& encap() const { return encap_; }
@@ -70,6 +74,7 @@ class Chassis {
   };
 
   void add_node(const NodeSpec& spec);
+  void add_tunnels(const NodeSpec& spec, const std::vector<std::string>& endpoints);
   void add_live_chassis(const ovsdb::Tables& southbound);
 
   std::set<std::string> down_;
@@ -80,7 +85,7 @@ class Chassis {
   std::set<std::string> mapped_;  ///< the physical networks of any node
   std::map<std::string, int> mtus_;
   std::string encap_ = "geneve";
-  int tunnel_overhead_;
+  int tunnel_overhead_ = 0;
   bool knows_all_ = false;
 };
 

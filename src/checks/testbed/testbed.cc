@@ -229,8 +229,14 @@ std::string Testbed::why_unbound(const Port& port) const {
   }
   const std::string wanted =
       option_in(network().table("Logical_Switch_Port").at(port.uuid), "requested-chassis");
+  const Switch& on = network().switches().at(port.on);
+  const auto suits = [&](const std::string& node) { return chassis_.suits(node, on); };
+  if (wanted.empty() && port.node.empty() && is_host_port(row) && !chassis_.hosts().empty() &&
+      std::ranges::none_of(chassis_.hosts(), suits))
+    return "no node that is up has the physical network of " + port.label;
   if (wanted.empty() || port.is_remote || chassis_.any_is_up(wanted)) return "";
-  return port.label + " can be bound only by chassis " + wanted + ", which is down or is not a node";
+  return port.label + " can be bound only by chassis " + wanted +
+         (chassis_.is_stopped(wanted) ? ", which is down" : ", which is down or is not a node");
 }
 
 Result<> Testbed::call_switches(const std::string& command) {

@@ -74,6 +74,8 @@ Desired for_sandbox(const Desired& desired, const std::string& directory, const 
   local.northbound.remotes = {northbound};
   local.southbound.remotes = {southbound};
   local.sandbox = directory;
+  local.simulated_nodes = desired.nodes;
+  local.simulated_mode = desired.mode();
   local.safety = desired.safety;
   local.audit.enabled = false;
   local.rows = desired.rows;

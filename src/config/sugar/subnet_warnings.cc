@@ -63,7 +63,7 @@ void warn_without_advertisements(Expansion& to, const RowSpec& on) {
               "switch `{}` has no router that advertises {}, so its guests do not get their IPv6 addresses",
               on.name, *subnet))
       .help =
-      "set `router` on the switch, or configure the addresses in the guests: `kiln ports` prints them";
+      "set `router` on the switch; or give the guests the addresses of `kiln ports`, and set dhcp = false";
 }
 
 }  // namespace

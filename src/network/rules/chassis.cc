@@ -104,7 +104,9 @@ RowFinding& report_unmapped(Report& report, const Row& port, std::string if_unkn
                   "external_ids:ovn-bridge-mappings of Open_vSwitch, with a bridge that exists",
                   physnet));
   finding.may_be_written = true;
-  finding.notes.push_back({.text = "`kiln test` assumes that the mapping exists", .span = {}});
+  finding.notes.push_back(
+      {.text = "`kiln test` assumes the mapping only if no node has a bridge for this physical network",
+       .span = {}});
   return finding.advise(
       fmt::format("set physnet = \"{}\" on a bridge, for example in [defaults.node.bridges.br-ex]", physnet));
 }

@@ -53,6 +53,7 @@ class NodeDependence {
                  mtu_of_switch(on).value_or(0) > kTunnelMtu;
         });
     for (const Row& on : model_.all(catalog::logical_switch())) {
+      check_balancers(on);
       if (!has_jumbo_underlay) check_tunnel_mtu(on);
       if (acls.contains(&on) &&
           !std::ranges::all_of(acls.at(&on), [](const Row* acl) { return is_of_shorthand(*acl); }))
@@ -154,6 +155,29 @@ class NodeDependence {
              "limit the drop to the guests with `inport`, or let the exception test the senders' addresses");
   }
 
+  /// With a load balancer, the switch tracks the connections on its physical network. Each node routes its
+  /// own packets onto that network, so the node that routes a reply has not seen the request there.
+  void check_balancers(const Row& on) {
+    if (model_.localnets_of(on).empty()) return;
+    const std::vector<const Row*> balancers = model_.load_balancers_of(on);
+    const auto ports = model_.children(on, catalog::logical_switch_port());
+    if (balancers.empty() || std::ranges::none_of(ports, [](const Row& port) { return is_host_port(port); }))
+      return;
+    for (const Link& link : model_.links_of(on))
+      if (is_distributed(link))
+        warn(on, "physnet",
+             fmt::format("{} has {}, so it drops the replies that {} routes to its guests on another node",
+                         on.subject(), balancers.front()->subject(), link.router().subject()),
+             "attach load balancers only to the other switches, and use no `forwards`; or give the switch a "
+             "router with only physical networks and an `uplink`");
+  }
+
+  /// True if each node routes for its own guests.
+  bool is_distributed(const Link& link) const {
+    return link.router().option("chassis").empty() && !is_gateway_port(model_, *link.router_port) &&
+           link.router_port->option("reside-on-redirect-chassis") != "true";
+  }
+
   void check_peer(const Row& port) {
     const Row* const peer = model_.named(*port.kind, peer_of(port));
     if (peer != nullptr && port.parent->option("chassis").empty() && !peer->parent->option("chassis").empty())
@@ -173,9 +197,7 @@ class NodeDependence {
                gateway.port->option("redirect-type") != "bridged" &&
                number_in<int>(gateway.port->option("gateway_mtu")).value_or(kEthernetMtu) > kTunnelMtu;
       };
-      if (link.router_port->option("reside-on-redirect-chassis") == "true" ||
-          is_gateway_port(model_, *link.router_port) ||
-          std::ranges::none_of(gateways_of(model_, link.router()), takes_tunnel))
+      if (!is_distributed(link) || std::ranges::none_of(gateways_of(model_, link.router()), takes_tunnel))
         continue;
       SwitchHosts hosts(model_, on);
       for (const Row& port : model_.children(on, catalog::logical_switch_port()))

@@ -27,7 +27,8 @@ std::string probe_text(const checks::ProbeResult& result, Tone tone, const Style
                        const std::string& indent = "      ") {
   std::string text = hanging(indent, one_line(result.probe.text(style.arrow())), style, tone);
   const std::string cause = checks::cause_text(result.outcome);
-  if (cause.empty() || !result.outcome.reason.empty())
+  if (cause.empty() || !result.outcome.reason.empty() ||
+      (tone == Tone::bad && result.outcome.placements.size() == 1))
     text += hanging(indent + "  ", one_line(checks::verdict_text(result.outcome)), style);
   return cause.empty() ? text : text + hanging(indent + "  ", one_line(cause), style);
 }
