@@ -143,9 +143,7 @@ std::vector<LiveVip> live_vips(const resources::Context& context, TimePoint now)
   std::vector<LiveVip> vips;
   for (const network::Translation& one : model.translations().all()) {
     if (one.is_nat() || one.row->manager() != network::Manager::configuration) continue;
-    const auto is_checked = [&](const network::Row& check) { return check.text("vip") == one.name; };
-    LiveVip& vip = vips.emplace_back(
-        LiveVip{one, std::ranges::any_of(model.children(*one.row, catalog::health_check()), is_checked)});
+    LiveVip& vip = vips.emplace_back(LiveVip{one, one.has_health_check(model)});
     const BackendReader::Holders holders = model.translations().holders_of(*one.row);
     for (std::string& backend : one.written_backends())
       vip.backends.push_back(reader.read(vip, holders, std::move(backend)));

@@ -92,4 +92,19 @@ std::set<Prefix> networks_behind(const Model& model, const Row& router) {
   return networks;
 }
 
+bool is_distributed(const Model& model, const Link& link) {
+  return link.router().option("chassis").empty() && !is_gateway_port(model, *link.router_port) &&
+         link.router_port->option("reside-on-redirect-chassis") != "true";
+}
+
+const Row* router_around_tracking(const Model& model, const Row& on) {
+  if (model.localnets_of(on).empty() || model.load_balancers_of(on).empty() ||
+      std::ranges::none_of(model.children(on, catalog::logical_switch_port()),
+                           [](const Row& port) { return is_host_port(port); }))
+    return nullptr;
+  for (const Link& link : model.links_of(on))
+    if (is_distributed(model, link) && !gateways_of(model, link.router()).empty()) return &link.router();
+  return nullptr;
+}
+
 }  // namespace kiln::network

@@ -61,4 +61,11 @@ std::set<std::string> inner_switches(const Model& model, const Row& router);
 /// The networks of a router's ports, except its links to peers and to the outside.
 std::set<Prefix> networks_behind(const Model& model, const Row& router);
 
+/// True if each node routes over this link for its own guests.
+bool is_distributed(const Model& model, const Link& link);
+/// With a load balancer, a switch tracks the connections on its physical network if its router has a gateway.
+/// If each node routes its own packets onto that network, one of them sees only one direction of a
+/// connection. Returns such a router of a switch with guests, or null.
+const Row* router_around_tracking(const Model& model, const Row& on);
+
 }  // namespace kiln::network

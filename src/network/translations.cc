@@ -37,6 +37,11 @@ std::optional<NatRule> read_nat(const Row& rule) {
   return NatRule{*external, *internal, rule.text("type") != "snat", rule.text("type") != "dnat"};
 }
 
+bool Translation::has_health_check(const Model& model) const {
+  return !is_nat() && std::ranges::any_of(model.children(*row, catalog::health_check()),
+                                          [&](const Row& check) { return check.text("vip") == name; });
+}
+
 std::vector<std::string> Translation::written_backends() const {
   std::vector<std::string> backends = split(row->entry("vips", name), ',');
   for (std::string& backend : backends) backend = std::string(trim(backend));

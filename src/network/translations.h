@@ -56,6 +56,8 @@ struct Translation {
   bool covers(Protocol of, int port) const {
     return outer.port == 0 || (protocol == of && outer.port == port);
   }
+  /// True if OVN gives this VIP only the backends whose monitor is online.
+  bool has_health_check(const Model& model) const;
   /// The backends of a VIP as they are written, also those that do not parse.
   std::vector<std::string> written_backends() const;
   /// The live switches and routers that apply it. It needs `index`.

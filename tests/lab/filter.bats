@@ -151,6 +151,27 @@ PYTHON
   shows "on a sandbox copy: *dropped by ACL web/low"
 }
 
+@test "the guard refuses a tunnel type with which an ACL would lose the sender's port" {
+  cp base.toml "$file"
+  cat >> "$file" << 'TOML'
+[switches.ls1.acls.no-ssh]
+direction = "to-lport"
+priority = 100
+match = 'inport == "ls1-vm1" && tcp.dst == 22'
+action = "drop"
+
+[[checks]]
+from = "ls1/vm1"
+to = "ls1/vm2"
+tcp = 22
+expect = "deny"
+TOML
+  apply --allow-delete 100
+  sed -i 's/\(encap = { ip = "[^"]*"\) }/\1, types = ["vxlan"] }/' "$file"
+  run -4 apply --on-failed-check refuse
+  shows "would break 1 check*allowed with the source on node n1 and the target on node n2"
+}
+
 # send NODE WORKLOAD ADDRESS COUNT: so many UDP packets.
 send() { on "$1" ip netns exec "$2" bash -c 'for _ in $(seq "$2"); do echo x > "/dev/udp/$1/69"; done' - "$3" "$4"; }
 dropped_is() { [ "$(kiln drops "${@:2}" --json | field dropped)" = "$1" ]; }

@@ -12,6 +12,8 @@ setup() {
 
 check() { add "checks = [{ $1 }]"; }
 balancer() { add "load-balancers.l = { router = 'r', vips = { '10.0.9.80:80' = 'b/b1:80' }, $1 }"; }
+# after_balancing NAME PRIORITY MATCH: a drop on switch b. In the earlier stage, OVN exempts health checks.
+after_balancing() { add "switches.b.acls.$1 = { direction = 'from-lport', priority = $2, match = '$3', action = 'drop', options.apply-after-lb = 'true' }"; }
 
 # bats test_tags=smoke,each-release
 @test "a VIP does not pass if the answers to its health checks are dropped" {
@@ -21,10 +23,31 @@ balancer() { add "load-balancers.l = { router = 'r', vips = { '10.0.9.80:80' = '
   for release in "${releases[@]}"; do
     cp plain "$file"
     run -0 kiln test --ovn "$release"
-    add "switches.b.acls.no = { direction = 'from-lport', priority = 400, action = 'drop', options.apply-after-lb = 'true', match = 'inport == \"b-b1\" && tcp && ip4.dst == 10.0.2.0/24' }"
+    after_balancing no 400 'inport == "b-b1" && tcp && ip4.dst == 10.0.2.0/24'
     run -1 kiln test --ovn "$release"
     shows "health check"
   done
+}
+
+@test "a backend whose health check names no port gets no connection" {
+  for protocol in tcp udp; do
+    two_subnets > "$file"
+    balancer "protocol = '$protocol', health-check = true, ip-port-mappings = { '10.0.2.11' = 'b/b1:10.0.2.254' }"
+    check "from = 'a/a1', to = 'load-balancer/l', $protocol = 80"
+    run -1 kiln test
+    shows "OVN leaves out the backend 10.0.2.11:80"
+    sed -i 's|b/b1:10|b-b1:10|' "$file"
+    run -0 kiln test
+  done
+}
+
+@test "a comparison lists a VIP whose health checks are now dropped" {
+  balancer 'health-check = true'
+  after_balancing other 300 'tcp.dst == 25'
+  commit
+  after_balancing no 400 'tcp && ip4.dst == 10.0.2.254'
+  run -0 kiln test --since HEAD
+  shows "newly denied*10.0.9.80*tcp/80"
 }
 
 @test "a health check may use the router's address on a release that supports it" {
@@ -37,23 +60,11 @@ balancer() { add "load-balancers.l = { router = 'r', vips = { '10.0.9.80:80' = '
 @test "a VIP that would reject without backends is no witness for a denial" {
   balancer 'health-check = true, options.reject = "true"'
   check 'from = "a/a1", to = "load-balancer/l", tcp = 80, expect = "deny"'
-  # This imitates a release that starts each monitor as offline.
-  ovn=$(kiln sandbox run --ovn 25.03 -- sh -c 'command -v ovn-sbctl')
-  while sleep 0.02; do
-    for socket in "$TMPDIR"/kiln-sandbox-*/ovnsb_db.sock; do
-      for row in $("$ovn" --timeout=1 --db "unix:$socket" --bare --columns=_uuid find Service_Monitor 'status!=offline'); do
-        "$ovn" --timeout=1 --db "unix:$socket" set Service_Monitor "$row" status=offline && touch was-offline
-      done
-    done
-  done 2> /dev/null 3>&- &
+  "$BATS_TEST_DIRNAME/offline_monitors.py" "$TMPDIR" 3>&- &
   imitator=$!
-  for _ in {1..20}; do
-    run -1 kiln test --ovn 25.03
-    [[ $output != *undecided* && ! -e was-offline ]] || break
-  done
-  kill "$imitator"
-  [ -e was-offline ]
-  shows "allowed"
+  run -1 kiln test --ovn 25.03
+  wait "$imitator"
+  shows "a/a1 (10.0.1.11) → 10.0.9.80 tcp/80 allowed"
 }
 
 @test "verify fails for a VIP without a live backend" {

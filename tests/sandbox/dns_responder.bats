@@ -57,6 +57,20 @@ deny() { add "checks = [{ from = '$1', to = '$2', udp = '$3', expect = 'deny' }]
   shows "denied*with udp.src 53*drop it in a ?from-lport? ACL"
 }
 
+@test "a comparison lists the datagrams from port 53 that a change lets pass" {
+  add 'security-groups.db.ingress = [{ from = "b/b3", udp = 53 }]' 'switches.b.ports."b[2-3]".ip = "10.0.2.{n+10}"'
+  commit
+  acl b out from-lport 100 ip allow-related
+  run -0 kiln test --since HEAD
+  shows "newly allowed*b/b2*udp/53*udp.src"
+  git checkout -q "$file"
+  add 'switches.b.dns = false' 'switches.a.dns = false'
+  commit
+  sed -i '/dns = false/d' "$file"
+  run -0 kiln test --since HEAD --ovn 23.03
+  shows "UDP from port 53, which now passes the ingress rules*of switch b"
+}
+
 @test "a drop for another source port costs no probes" {
   add 'security-groups.db.ingress = []'
   for n in {3..8}; do add "switches.s$n = { subnet = '10.0.$n.0/24', router = 'r', ports.p.security-groups = 'db' }"; done

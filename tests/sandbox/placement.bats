@@ -49,6 +49,13 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   cp "$file" plain
   nodes 1
   run -0 kiln test
+  add 'firewall = { manage = "nftables", chassis = ["192.0.2.0/24"] }'
+  run -1 kiln test
+  shows "depends-on-node"
+  cp plain "$file"
+  nodes 1 2
+  add 'nodes.n2.state = "maintenance"'
+  run -1 kiln test
   for node in n1 n2; do
     cp plain "$file"
     nodes 1 2 3
@@ -103,13 +110,20 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   run -0 kiln test
 }
 
-@test "a load balancer on a VLAN drops the replies that another node routes" {
+@test "a load balancer on a VLAN drops the connections that two nodes route" {
+  gateway
   vlan 'router = "r", mtu = 1400'
   check v/v1 a/a1 allow
   run -0 kiln test
   add 'load-balancers.l = { router = "r", vips = { "10.0.9.1:80" = "b/b1:80" } }'
   run -1 kiln test
-  shows "switch ?v? has load balancer ?l?, so it drops the replies*partly allowed"
+  shows "switch ?v? has load balancer ?l?, so it drops the TCP connections*partly allowed"
+  sed -i "s|from = 'v/v1', to = 'a/a1'|from = 'a/a1', to = 'v/v1'|" "$file"
+  run -1 kiln test
+  shows "undecided*the kernel datapath drops it"
+  nodes 1 2 3
+  add 'defaults.node.datapath = "netdev"'
+  run -0 kiln test
 }
 
 @test "the outside reaches a routed VLAN through the uplink" {
@@ -185,9 +199,7 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
 }
 
 @test "a comparison does not call a connection closed that stays open between nodes" {
-  git init -q
-  git add "$file"
-  git -c user.name=t -c user.email=t@example.org commit -qm open
+  commit
   drop_by_group 'inport == @one && tcp.dst == 22'
   run -0 kiln test --since HEAD
   shows "newly denied*tcp/22, depending on the nodes of the ends"

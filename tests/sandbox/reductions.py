@@ -2,7 +2,7 @@
 """reductions.py RELEASE FIRST COUNT: compares `kiln test` with `kiln test --exhaustive` on generated networks.
 
 Both must give the same checks, changes and matrix. Even seeds are networks of similar tenants, where most probes stand for
-others. PYTHONPATH must have tests/guests.
+others; with a multiple of four, they share one router. PYTHONPATH must have tests/guests.
 """
 import itertools
 import json
@@ -63,11 +63,29 @@ def tenants(dice):
     return configuration
 
 
+def one_router(dice):
+    """A policy keeps the switches apart. A backend still reaches its own VIP, and an ACL may drop a health check."""
+    apart = {"priority": 100, "action": "drop", "match": f"ip4.src == 10.0.0.0/8 && ip4.dst == 10.0.0.0/{dice.choice([8, 14])}"}
+    configuration = {"cluster": {"name": "shared"}, "routers": {"r": {"policies": {"apart": apart}}}, "switches": {}, "load-balancers": {}}
+    for number in TENANTS:
+        drops = [("from-lport", f"tcp && ip4.dst == 10.{number}.0.254"), ("from-lport", "tcp.dst == 25"), ("to-lport", "udp")]
+        configuration["switches"][f"s{number}"] = {
+            "subnet": f"10.{number}.0.0/24", "router": "r", "ports": {"p": {"ip": f"10.{number}.0.11"}},
+            "acls": {f"a{at}": {"direction": direction, "priority": at, "match": match, "action": "drop",
+                                "options": {"apply-after-lb": "true"} if direction == "from-lport" else {}}
+                     for at, (direction, match) in enumerate(dice.sample(drops, 2), 1)}}
+        configuration["load-balancers"][f"l{number}"] = {
+            "router": "r", "vips": {f"10.9.0.{number}:443": f"10.{number}.0.11:443"}, "health-check": dice.random() < 0.6}
+    return configuration
+
+
 def denials(configuration, dice):
     names = list(ports(configuration))
+    vips = [vip.split(":")[0] for each in configuration.get("load-balancers", {}).values() for vip in each["vips"] if vip.startswith("10.9.")]
     services = [{"tcp": "1-65535"}, {"udp": "1-65535"}, {"tcp": "444-5000"}, {"icmp": True}, *({kind: port} for kind, port in SERVICES)]
     ends = [({"from": "*", "to": name}, {"from": name, "to": "*"})[dice.random() < 0.3] for name in dice.choices(names, k=8)]
-    return [each | dice.choice(services) | {"expect": "deny"} for each in ends]
+    to_vips = [{"from": "*", "to": vips, "tcp": 443, "expect": "deny"}] * bool(vips)
+    return [each | dice.choice(services) | {"expect": "deny"} for each in ends] + to_vips
 
 
 def is_valid(configuration, directory):
@@ -112,7 +130,7 @@ def results(release, directory, *options):
 
 def compare(seed, release, directory):
     dice = random.Random(seed)
-    configuration = generate(seed, release) if seed % 2 else tenants(dice)
+    configuration = generate(seed, release) if seed % 2 else tenants(dice) if seed % 4 else one_router(dice)
     versions = [configuration, edited(configuration, directory, dice)]
     checks = denials(versions[1], dice)
     dice.shuffle(versions)

@@ -270,3 +270,17 @@ backend_beside_unrelated_network() {
   run -0 kiln test -v
   shows "did not arrive, but went to physical network public"
 }
+
+@test "a backend reaches its own VIP although a policy keeps all other sources from it" {
+  cat > "$file" << 'TOML'
+cluster.name = "lab"
+switches.a = { subnet = "10.0.1.0/24", router = "r", ports.a1 = {} }
+switches.a0 = { subnet = "10.0.0.0/24", router = "r", ports.x = {} }
+switches.b = { subnet = "10.0.2.0/24", router = "r", ports.b1.ip = "10.0.2.11" }
+routers.r.policies.apart = { priority = 100, match = "ip4.src == 10.0.0.0/8 && ip4.dst == 10.0.0.0/8", action = "drop" }
+load-balancers.l = { router = "r", vips = { "10.0.9.80:80" = "b/b1:80", "10.0.9.70:80" = "a/a1:80" } }
+checks = [{ from = "*", except = "a/a1", to = ["10.0.9.70", "10.0.9.80"], tcp = 80, expect = "deny" }]
+TOML
+  run -1 kiln test
+  shows "b/b1 (10.0.2.11) → 10.0.9.80"
+}

@@ -16,6 +16,7 @@ TOML
 
 uplink='routers.r.uplink = [{ physnet = "public", address = "203.0.113.2/24", gateway = "203.0.113.1", nodes = ["sandbox"], snat = "auto" }]'
 
+commit() { git init -q && git add "$file" && git -c user.name=t -c user.email=t@example.org commit -qm before; }
 add() { printf '%s\n' "$@" >> "$file"; }
 # acl SWITCH NAME DIRECTION PRIORITY MATCH ACTION
 acl() { printf "switches.%s.acls.%s = { direction = '%s', priority = %s, match = '%s', action = '%s' }\n" "$@" >> "$file"; }

@@ -295,8 +295,12 @@ bool ChangedPaths::may_reach(const End& end) const {
       std::vector<Ip> next;
       for (const Translation* const translation : network.translations_to(addresses[at]))
         next.push_back(translation->outer.ip);
-      for (const Translation* const translation : network.translations_of(addresses[at]))
+      for (const Translation* const translation : network.translations_of(addresses[at])) {
         for (const Via& inner : translation->inner) next.push_back(inner.ip);
+        if (translation->has_health_check(network.model()))
+          for (const auto& [backend, text] : translation->row->map("ip-port-mappings"))
+            next.push_back(network::read_backend_mapping(text).source.value_or(end.ip));
+      }
       for (const Ip& ip : next)
         if (std::ranges::count(addresses, ip) == 0) addresses.push_back(ip);
     }
@@ -408,6 +412,12 @@ void ChangedPaths::add_acls(const Analysis& one, const Analysis& other) {
 }
 
 bool ChangedPaths::meets_changed_acl(const PairPath& path, const Analysis& analysis) const {
+  // The health checks of a backend have addresses of their own.
+  for (const Course& course : path.courses())
+    if (std::ranges::any_of(course.datapaths,
+                            [&](const Uuid& on) { return is_changed(on) || by_address_.contains(on); }) &&
+        !monitored_vips(course, analysis.network).empty())
+      return true;
   const auto changed = acls_.find(&analysis);
   if (changed == acls_.end()) return false;
   for (const Course& course : path.courses())

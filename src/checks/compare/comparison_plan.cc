@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "checks/paths/dns_responder.h"
 #include "checks/probes/expand.h"
 #include "checks/probes/limits.h"
 #include "checks/probes/outside_hosts.h"
@@ -218,10 +219,16 @@ void ComparisonPlan::add_cells_of_pair(const Pair& ends, Versions<std::optional<
   const Sampler::Accepts accepts = options_.is_exhaustive ? Sampler::Accepts::nothing
                                    : may_differ           ? Sampler::Accepts::denial
                                                           : Sampler::Accepts::any_result;
+  const bool has_bypass =
+      (paths.before && paths.before->has_dns_bypass()) || (paths.after && paths.after->has_dns_bypass());
   const auto add = [&](Protocol protocol, const std::vector<PortRange>& ports) {
     const Cell& cell = cells_.emplace_back(Cell{ends.from, ends.to, &ports, protocol, may_differ});
     const auto add_to = [&](Version& version, const Probe& probe, const PairPath& path) {
-      version.sampler.add(with_service(probe, cell), path, accepts);
+      Probe sent = with_service(probe, cell);
+      const bool may_evade = has_bypass && sent.service == Service{Protocol::udp, kDnsPort};
+      version.sampler.add(sent, path, may_evade ? Sampler::Accepts::nothing : accepts);
+      sent.header.source_port = kDnsPort;
+      if (may_evade) version.sampler.add_evasion(version.cells.size(), sent, path, accepts, 0);
       version.cells.push_back(static_cast<std::uint32_t>(cells_.size() - 1));
     };
     if (before_ && pair.before && paths.before) add_to(*before_, *pair.before, *paths.before);
@@ -230,6 +237,7 @@ void ComparisonPlan::add_cells_of_pair(const Pair& ends, Versions<std::optional<
   if (target.via && target.via->port != 0) return add(target.protocol, target.ports);
   for (const Protocol protocol : {Protocol::tcp, Protocol::udp, Protocol::icmp}) {
     PortTests tests = options_.is_exhaustive ? PortTests::unknown() : PortTests();
+    tests.varies_dns_source = has_bypass && protocol == Protocol::udp;
     if (paths.before) tests.add(paths.before->port_tests(protocol));
     if (paths.after) tests.add(paths.after->port_tests(protocol));
     for (const PortClass& each : port_classes_.of(protocol, tests)) add(protocol, each.ranges);

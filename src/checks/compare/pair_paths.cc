@@ -37,6 +37,19 @@ bool PairPath::has_dns_responder() const {
   });
 }
 
+bool PairPath::has_dns_bypass() const {
+  if (!has_dns_responder()) return false;
+  Probe probe{probe_.from, probe_.to, {Protocol::udp, kDnsPort}, probe_.via};
+  if (probe.via) probe.via->port = kDnsPort;
+  const auto is_closed = [&] {
+    return std::ranges::all_of(analysis_->forwarding.follow(probe), &Course::is_closed);
+  };
+  probe.header.source_port = kDnsPort;
+  if (is_closed()) return false;
+  probe.header.source_port = kEphemeralPorts.first;
+  return is_closed();
+}
+
 bool PairPath::may_match(const Rule& rule) const {
   using namespace match::protocols;
   const auto fits = [&](Packet packet) {
@@ -120,11 +133,18 @@ const PortTests& PairPath::port_tests(Protocol protocol) const {
 }
 
 const std::vector<PortClass>& PortClasses::of(Protocol protocol, const PortTests& tests) {
-  const auto [known, is_new] =
-      classes_.try_emplace({protocol, tests.is_complete ? tests : PortTests::unknown()});
+  const auto [known, is_new] = classes_.try_emplace(
+      {protocol, tests.is_complete
+                     ? tests
+                     : PortTests{.varies_dns_source = tests.varies_dns_source, .is_complete = false}});
   if (!is_new) return known->second;
   if (protocol == Protocol::icmp) return known->second = {{}};
-  if (!tests.is_complete) return known->second = distinctions_.port_classes(protocol, {kAllPorts});
+  if (!tests.is_complete) {
+    const PortRanges apart = tests.varies_dns_source ? PortRanges{{kDnsPort, kDnsPort}} : PortRanges();
+    known->second = distinctions_.port_classes(protocol, difference({kAllPorts}, apart));
+    if (!apart.empty()) known->second.push_back({.sample = kDnsPort, .ranges = apart});
+    return known->second;
+  }
   constexpr int kWidth = 16;
   Partition partition(kWidth);
   for (const match::Leaf* const leaf : tests.leaves) partition.add(*leaf);

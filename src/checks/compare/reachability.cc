@@ -21,6 +21,7 @@
 #include "checks/compare/reachability_groups.h"
 #include "checks/compare/uncompared.h"
 #include "checks/packets/examiner.h"
+#include "checks/paths/dns_responder.h"
 #include "checks/probes/port_ranges.h"
 
 namespace kiln::checks {
@@ -235,6 +236,7 @@ class Evaluation {
     if (const ComparisonPlan::Version* const before = plan_.before()) {
       Uncompared uncompared = find_uncompared(before->analysis, allowed, denied);
       KILN_TRY(ping_routers(testbeds, uncompared));
+      if (exempts_every_port(testbeds.after->version())) uncompared.add_dns_exemptions(plan_.ports());
       result.not_compared = uncompared.lines();
     }
     if (!plan_.distinctions().is_complete())

@@ -10,6 +10,7 @@
 
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "checks/paths/dns_responder.h"
 #include "checks/probes/columns.h"
 #include "network/ports.h"
 
@@ -260,6 +261,15 @@ void Uncompared::add_settings(const std::vector<PortVersions>& ports) {
         add_rows(table, {same->second, uuid});
     }
   }
+}
+
+void Uncompared::add_dns_exemptions(const std::vector<PortVersions>& ports) {
+  for (const auto& [before, after] : ports)
+    if (before != nullptr && after != nullptr && !has_dns_records(before->on, *networks_.before) &&
+        has_dns_records(after->on, *networks_.after) &&
+        analyses_.after->rules.pipelines_of(after->on).contains("to-lport"))
+      differences_["UDP from port 53, which now passes the ingress rules (CVE-2025-0650) of "].insert(
+          "switch " + networks_.after->switches().at(after->on).label);
 }
 
 void Uncompared::add_services_of_ovn(const EndVersions& host, bool has_changed_echo) {

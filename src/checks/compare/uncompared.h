@@ -20,6 +20,8 @@ class Uncompared {
 
   /// Adds the settings that do not decide a connection, such as those of DHCP.
   void add_settings(const std::vector<PortVersions>& ports);
+  /// For a release on which DNS records open every UDP port: adds the switches that get their first ones.
+  void add_dns_exemptions(const std::vector<PortVersions>& ports);
   /// Adds DHCP if the rows treat that of this host differently now, and collects such echoes to its routers.
   void add_services_of_ovn(const EndVersions& host, bool has_changed_echo);
   /// Collects those to the routers that this echo probe passes, or can meet on a physical network. Both

@@ -40,7 +40,10 @@ Result<> Monitors::examine(const std::set<Arrival>& backends) {
   std::map<Arrival, ovsdb::Row> due;
   for (const ovsdb::Row& row : backends.empty() ? std::vector<ovsdb::Row>() : testbed_.monitors()) {
     const Arrival backend = backend_of(row, forwarding_.network());
-    if (text_in(row, "protocol") == "udp" || !backends.contains(backend) ||
+    const bool is_udp = text_in(row, "protocol") == "udp";
+    if (backend.port != nullptr || forwarding_.network().users(backend.destination.ip).size() != 1)
+      monitored_.emplace(backend.destination, is_udp);
+    if (is_udp || backend.port == nullptr || !backends.contains(backend) ||
         !results_.try_emplace(backend).second)
       continue;
     due[backend] = for_one_request(row);
@@ -104,7 +107,12 @@ Result<> Monitors::examine_some(const std::map<Arrival, ovsdb::Row>& monitors) {
   return testbed_.forget_connections();
 }
 
-std::string Monitors::why_offline(const Arrival& backend) const {
+std::string Monitors::why_offline(const Arrival& backend, Protocol protocol) const {
+  if (!monitored_.contains({backend.destination, protocol == Protocol::udp}))
+    return fmt::format(
+        "OVN leaves out the backend {}, because `ip-port-mappings` names no port with that address for its "
+        "health check",
+        backend.destination.text());
   const auto found = results_.find(backend);
   return found == results_.end() ? "" : found->second;
 }

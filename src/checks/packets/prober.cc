@@ -23,6 +23,7 @@
 #include "checks/packets/rounds.h"
 #include "checks/paths/dns_responder.h"
 #include "checks/paths/first_hop.h"
+#include "network/gateways.h"
 #include "ovsdb/deadline.h"
 
 namespace kiln::checks {
@@ -141,17 +142,40 @@ bool Prober::is_open(const Course& course) const {
 
 /// The sandbox's load balancers have neither health checks nor session affinity.
 void Prober::note_balancers(const Course& course, Way& way, Trial& trial) const {
-  for (const network::Row* const row : course.rows) {
-    if (row->kind != &catalog::load_balancer() || !way.is_open) continue;
+  for (const Translation* const vip : monitored_vips(course, network_))
     for (const Arrival& arrival : course.open)
-      if (!row->column("health_check").empty() && arrival.port != nullptr && testbed_.can_plug(*arrival.port))
+      if (vip->covers(trial.probe->service.protocol, vip->outer.port) &&
+          std::ranges::count(course.destinations, vip->outer) > 0 &&
+          std::ranges::count(vip->inner, arrival.destination) > 0 &&
+          (arrival.port == nullptr || testbed_.can_plug(*arrival.port)))
         trial.backends.insert(arrival);
-    if (row->option("affinity_timeout").empty()) continue;
+  for (const network::Row* const row : course.rows) {
+    if (row->kind != &catalog::load_balancer() || !way.is_open || row->option("affinity_timeout").empty())
+      continue;
     const std::string affinity = "the session affinity of " + network_.title_of(*row);
     trial.assumptions.insert(affinity + " was not tested");
     if (!way.doubt.empty() || !testbed_.chassis().uses_userspace().value_or(false)) continue;
     way.doubt = "on the userspace datapath, " + affinity +
                 " loses the first connection of each client; use `selection-fields` instead";
+    way.doubts_denial = false;
+  }
+}
+
+/// The sandbox's datapath keeps a TCP connection of which it sees only one direction. The kernel's does not.
+void Prober::note_tracking(const Course& course, Way& way, const Probe& probe) const {
+  const Seats& seats = testbed_.seats();
+  const bool is_together = !probe.from.port.empty() && !probe.to.port.empty() &&
+                           seat_of(probe.from.port, seats) == seat_of(probe.to.port, seats);
+  if (probe.service.protocol != Protocol::tcp || is_together || !way.doubt.empty() ||
+      !testbed_.chassis().may_use_kernel() || !testbed_.chassis().several_may_be_up())
+    return;
+  for (const network::Row* const row : course.rows) {
+    const network::Row* const router =
+        row->kind == &catalog::logical_switch() ? router_around_tracking(network_.model(), *row) : nullptr;
+    if (router == nullptr || !course.datapaths.contains(router->uuid)) continue;
+    way.doubt = fmt::format(
+        "the kernel datapath drops it, because {} has a load balancer and sees only one direction of it",
+        network_.title_of(*row));
     way.doubts_denial = false;
   }
 }
@@ -184,6 +208,7 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
           "without other source ports, kiln cannot reach all {} combinations of backends and paths",
           way.choices);
     note_balancers(course, way, trial);
+    note_tracking(course, way, probe);
     if (network_.ports().contains(course.hop.interface)) labels.insert(course.hop.interface);
     for (const Port* const host : course.hosts) labels.insert(host->label);
     shared.insert(course.shared.begin(), course.shared.end());
@@ -337,9 +362,10 @@ Result<> Prober::judge_long_paths(const std::set<Attempt*>& attempts) {
 
 void Prober::judge_backends(const Trial& trial, Outcome& outcome) const {
   for (const Arrival& backend : trial.backends)
-    if (std::string why = monitors_.why_offline(backend);
+    if (std::string why = monitors_.why_offline(backend, trial.probe->service.protocol);
         !why.empty() && outcome.verdict == Verdict::allow &&
-        std::ranges::count(trial.attempts, backend.port->label, &Attempt::receiver) > 0) {
+        (backend.port == nullptr ||
+         std::ranges::count(trial.attempts, backend.port->label, &Attempt::receiver) > 0)) {
       outcome.verdict = Verdict::partial;
       outcome.reason = std::move(why);
       outcome.path.emplace();

@@ -60,6 +60,7 @@ class Prober {
   std::optional<Outcome> outcome_without_packets(const Probe& probe) const;
   std::optional<Outcome> prepare(Trial& trial, std::set<std::string>& labels);
   void note_balancers(const Course& course, Way& way, Trial& trial) const;
+  void note_tracking(const Course& course, Way& way, const Probe& probe) const;
   bool is_open(const Course& course) const;
   void add_attempts(Trial& trial) const;
   Result<> decide(std::span<Trial> trials, const std::function<void(std::size_t)>& on_progress);

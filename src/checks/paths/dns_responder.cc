@@ -44,11 +44,10 @@ std::string dns_exemption(const std::string& ovn_version) {
   if (exempts_every_port(ovn_version))
     return "OVN " + ovn_version +
            " lets all UDP from port 53 pass the ingress rules of a switch with DNS records (CVE-2025-0650); "
-           "use "
-           "OVN 24.03.5, 24.09.2 or later, or set dns = false on the switch";
-  return "OVN lets UDP from port 53 to port 53 pass the `to-lport` ACLs of a switch with DNS records; drop "
-         "it in a "
-         "`from-lport` ACL, as security groups do, or set dns = false on the switch";
+           "use OVN 24.03.5, 24.09.2 or later, or set dns = false on the switch";
+  return "OVN lets UDP from port 53 to port 53 pass the `to-lport` ACLs of a switch with DNS records; "
+         "drop it in a `from-lport` ACL that comes before those that allow it, or set dns = false on the "
+         "switch";
 }
 
 }  // namespace kiln::checks

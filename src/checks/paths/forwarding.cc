@@ -267,4 +267,13 @@ bool Forwarding::may_translate_to_outside(const Ip& ip) const {
   return false;
 }
 
+std::vector<const Translation*> monitored_vips(const Course& course, const Network& network) {
+  std::vector<const Translation*> vips;
+  for (const Via& destination : course.destinations)
+    for (const Translation* const vip : network.translations_of(destination.ip))
+      if (std::ranges::count(course.rows, vip->row) > 0 && vip->has_health_check(network.model()))
+        vips.push_back(vip);
+  return vips;
+}
+
 }  // namespace kiln::checks

@@ -145,4 +145,7 @@ class Forwarding {
   mutable std::optional<std::pair<Probe, std::vector<Course>>> last_;  ///< for leg_of()
 };
 
+/// The VIPs with a health check at the addresses that this course is sent to.
+std::vector<const Translation*> monitored_vips(const Course& course, const Network& network);
+
 }  // namespace kiln::checks

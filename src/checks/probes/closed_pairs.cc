@@ -57,7 +57,7 @@ const std::string& ClosedPairs::treatment_by_router(const Uuid& router, const Ip
   return known->second;
 }
 
-/// Nothing if the way leads to the source's own switch.
+/// Nothing if the way, or a translation on it, leads to the source's own switch.
 std::optional<std::string> ClosedPairs::key_of_source(const End& from, const Witnesses::key_type& way) {
   const auto& [datapaths, destinations] = way;
   const Host& host = host_of(from);
@@ -65,8 +65,11 @@ std::optional<std::string> ClosedPairs::key_of_source(const End& from, const Wit
   std::string key;
   for (const Ip& destination : destinations) {
     if (host.subnet.contains(destination)) return std::nullopt;
-    for (const Translation* const translation : analysis_.network.translations_of(destination))
+    for (const Translation* const translation : analysis_.network.translations_of(destination)) {
+      const auto is_near = [&](const Via& backend) { return host.subnet.contains(backend.ip); };
+      if (std::ranges::any_of(translation->inner, is_near)) return std::nullopt;
       key += translation->datapaths().contains(host.port->on) ? 't' : '-';
+    }
   }
   for (const Uuid& datapath : datapaths)
     key += analysis_.rules.address_results(datapath, from.ip) + treatment_by_router(datapath, from.ip) + ',';

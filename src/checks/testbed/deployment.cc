@@ -165,7 +165,7 @@ void judge_backends(const CheckResult& check, const Network& network, const ovsd
         return offline.contains(
             {network::read_backend_mapping(mapping).port, backend, vip->protocol == Protocol::udp});
       };
-      if (vip->is_nat() || vip->row->column("health_check").empty()) continue;
+      if (!vip->has_health_check(network.model())) continue;
       if (!southbound.contains("Service_Monitor"))
         report.text = "it assumes live backends, because the southbound database was not read";
       if (!std::ranges::all_of(vip->inner, is_offline)) continue;

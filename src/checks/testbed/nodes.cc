@@ -37,15 +37,22 @@ Chassis::Chassis(const Desired& desired, std::set<std::string> down, const engin
   for (const auto* const nodes : {&desired.nodes, &desired.simulated_nodes})
     for (const auto& [name, node] : *nodes) add_node(node);
   for (const auto& [name, node] : desired.dead) nodes_[name] = {};
-  if (live != nullptr) add_live_chassis(live->southbound);
-  if (tunnel_overhead_ == 0) tunnel_overhead_ = health::tunnel_overhead(NodeSpec(), "");
+  const bool has_others = live != nullptr && add_live_chassis(*live);
   for (const auto& [name, node] : nodes_) {
     if (node.is_running && is_up(name)) hosts_.push_back(name);
     mapped_.insert(node.physnets.begin(), node.physnets.end());
+    if (node.has_only_vxlan) encap_ = "vxlan";
+    tunnel_overhead_ = std::max(tunnel_overhead_, node.tunnel_overhead);
   }
+  if (tunnel_overhead_ == 0) tunnel_overhead_ = health::tunnel_overhead(NodeSpec(), "");
   // Each node has its own links to the BGP peers, which the sandbox gives to all.
   std::erase_if(mapped_, [](const std::string& physnet) { return physnet.starts_with(kBgpPrefix); });
-  if (!knows_all_ && (hosts_.size() < 2 || host_names_.empty()))
+  // Guests also run on chassis outside the configuration, and on a node after its maintenance.
+  const bool may_have_more = has_others || !desired.firewall.chassis.empty() ||
+                             std::ranges::any_of(desired.nodes, [&](const auto& node) {
+                               return node.second.drained() && !is_stopped(node.first);
+                             });
+  if (knows_all_ ? may_have_more && hosts_.size() < 2 : hosts_.size() < 2 || host_names_.empty())
     hosts_.insert(hosts_.end(), {"other node 1", "other node 2"});
 }
 
@@ -58,7 +65,7 @@ void Chassis::add_node(const NodeSpec& spec) {
       macs != spec.controller_options.end())
     node.with_own_mac = physnets_in(macs->second);
   const std::vector<std::string> endpoints = spec.encap_ips();
-  add_tunnels(spec, endpoints);
+  node.set_tunnels(spec, endpoints);
   const auto limit = [&](const std::string& network, int mtu) {
     int& least = mtus_.try_emplace(network, mtu).first->second;
     least = std::min(least, mtu);
@@ -72,22 +79,22 @@ void Chassis::add_node(const NodeSpec& spec) {
   }
 }
 
-/// A node of the configuration gets only the mappings that were added by hand.
-void Chassis::add_live_chassis(const ovsdb::Tables& southbound) {
-  const ovsdb::Table& encaps = table_in(southbound, "Encap");
-  for (const auto& [uuid, row] : table_in(southbound, "Chassis")) {
+/// A node of the configuration also gets the mappings that were added by hand. Returns true if a chassis is
+/// not in the configuration.
+bool Chassis::add_live_chassis(const engine::LiveRows& live) {
+  const ovsdb::Table& encaps = table_in(live.southbound, "Encap");
+  bool has_others = false;
+  for (const auto& [uuid, row] : table_in(live.southbound, "Chassis")) {
     const std::string name = text_in(row, "name");
     TextMap settings = ovsdb::column(row, "other_config").as_string_map();
+    if (name == kSandboxChassis || settings["is-remote"] == "true") continue;
     const bool is_configured = nodes_.contains(name);
-    if (name == kSandboxChassis || settings["is-remote"] == "true" || (knows_all_ && !is_configured))
-      continue;
+    has_others = has_others || !is_configured;
+    if (knows_all_ && !is_configured) continue;
     Node& node = nodes_[name];
     node.physnets.merge(physnets_in(settings["ovn-bridge-mappings"]));
-    if (is_configured) continue;
-    node.is_running = true;
+    if (is_configured && (live.is_planned || !node.is_running)) continue;
     node.with_own_mac = physnets_in(settings["ovn-chassis-mac-mappings"]);
-    host_names_[text_in(row, "hostname")] = name;
-    datapaths_.insert(settings["datapath-type"] == "netdev" ? "netdev" : "system");
     NodeSpec tunnels;
     tunnels.encap.types.clear();
     std::vector<std::string> endpoints;
@@ -96,16 +103,21 @@ void Chassis::add_live_chassis(const ovsdb::Tables& southbound) {
         tunnels.encap.types.push_back(text_in(encaps.at(encap), "type"));
         endpoints.push_back(text_in(encaps.at(encap), "ip"));
       }
-    add_tunnels(tunnels, endpoints);
+    if (!endpoints.empty()) node.set_tunnels(tunnels, endpoints);
+    if (is_configured) continue;
+    node.is_running = true;
+    host_names_[text_in(row, "hostname")] = name;
+    datapaths_.insert(settings["datapath-type"] == "netdev" ? "netdev" : "system");
   }
+  return has_others;
 }
 
-void Chassis::add_tunnels(const NodeSpec& spec, const std::vector<std::string>& endpoints) {
-  if (std::ranges::count(spec.encap.types, "geneve") == 0 &&
-      std::ranges::count(spec.encap.types, "vxlan") > 0)
-    encap_ = "vxlan";
+void Chassis::Node::set_tunnels(const NodeSpec& spec, const std::vector<std::string>& endpoints) {
+  has_only_vxlan = std::ranges::count(spec.encap.types, "geneve") == 0 &&
+                   std::ranges::count(spec.encap.types, "vxlan") > 0;
+  tunnel_overhead = 0;
   for (const std::string& ip : endpoints)
-    tunnel_overhead_ = std::max(tunnel_overhead_, health::tunnel_overhead(spec, ip));
+    tunnel_overhead = std::max(tunnel_overhead, health::tunnel_overhead(spec, ip));
 }
 
 /// A chassis may also be named by a fully qualified host name that begins with the name of its node.

@@ -71,11 +71,14 @@ class Chassis {
     bool is_running = false;
     std::set<std::string> physnets = {};
     std::set<std::string> with_own_mac = {};
+    bool has_only_vxlan = false;
+    int tunnel_overhead = 0;
+
+    void set_tunnels(const NodeSpec& spec, const std::vector<std::string>& endpoints);
   };
 
   void add_node(const NodeSpec& spec);
-  void add_tunnels(const NodeSpec& spec, const std::vector<std::string>& endpoints);
-  void add_live_chassis(const ovsdb::Tables& southbound);
+  bool add_live_chassis(const engine::LiveRows& live);
 
   std::set<std::string> down_;
   std::map<std::string, Node> nodes_;

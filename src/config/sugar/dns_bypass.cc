@@ -119,8 +119,10 @@ class BypassRules {
       all.push_back(&effect->second);
       const network::Rank exception{network::Stage::from_port, 0, kExceptionPriority};
       const network::Rank rank = network::rank_of(*acl);
-      may_except_ =
-          may_except_ && (rank.stage != exception.stage || rank.precedes(exception) || network::allows(*acl));
+      const bool is_at_limit = rank.priority == kLimitPriority;
+      may_except_ = may_except_ && (rank.stage != exception.stage || rank.precedes(exception) ||
+                                    (network::allows(*acl) && !is_at_limit));
+      if (rank.stage == network::Stage::from_port_after_lb) taken_.insert(rank.priority);
     }
     for (const network::Row& port : to_.model().children(on_, catalog::logical_switch_port()))
       add_port(port, all);
@@ -130,7 +132,12 @@ class BypassRules {
     if (!closed_.empty()) {
       const std::string set = set_name_for(on_, to_.desired());
       to_.add(catalog::address_set(), set, {{"addresses", std::vector(closed_.begin(), closed_.end())}});
-      add_acl("drop", kClosingPriority, "eth.dst == $" + set, "drop");
+      int priority = kClosingPriority;
+      while (taken_.contains(priority)) --priority;
+      // A broadcast can be dropped only for all ports, or for none.
+      const std::string targets = "eth.dst == $" + set;
+      add_acl("drop", priority, has_other_port_ ? targets : network::any_of_terms({targets, "eth.mcast"}),
+              "drop", {{"apply-after-lb", "true"}});
     }
     if (limited_.empty()) return;
     std::vector<std::string> terms;
@@ -153,6 +160,8 @@ class BypassRules {
       is_filtered = is_filtered || effect->is_default_drop;
       if (effect->may_admit) conditions.insert(effect->condition);
     }
+    has_other_port_ =
+        has_other_port_ || (port.text("type") != "router" && (!is_filtered || !conditions.empty()));
     if (!is_filtered || conditions.contains("") || (!conditions.empty() && !may_except_)) return;
     for (const network::PortAddress& address : network::addresses_of(port)) {
       if (!address.mac) continue;
@@ -161,17 +170,23 @@ class BypassRules {
     }
   }
 
-  void add_acl(const char* role, int priority, const std::string& match, const char* action) {
-    to_.add(catalog::switch_acl(), fmt::format("{}{}{}", on_.label(), network::kDnsBypassAcl, role),
+  void add_acl(const char* role, int priority, const std::string& match, const char* action,
+               const TextMap& options = {}) {
+    std::string key = fmt::format("{}{}{}", on_.label(), network::kDnsBypassAcl, role);
+    while (to_.desired().find(catalog::switch_acl(), key) != nullptr) key += '_';
+    to_.add(catalog::switch_acl(), key,
             {{"direction", "from-lport"},
              {"priority", std::optional(priority)},
              {"match", fmt::format("udp.src == {0} && udp.dst == {0} && {1}", kBypassPort, match)},
-             {"action", action}});
+             {"action", action},
+             {"options", options}});
   }
 
   Expansion& to_;
   const network::Row& on_;
   bool may_except_ = !network::drops_by_default(to_.model());
+  bool has_other_port_ = false;    ///< besides those in `closed_`
+  std::set<std::int64_t> taken_;   ///< the priorities of the ACLs after load balancing
   std::set<std::string> closed_;   ///< the MAC addresses of the ports that admit none
   std::set<std::string> limited_;  ///< of those that admit some senders
   std::map<std::string, std::set<std::string>> admitted_;

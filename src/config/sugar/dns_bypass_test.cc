@@ -54,6 +54,20 @@ TEST(DnsBypass, StaysOpenWhereTheGroupsDropNothing) {
       IsEmpty());
 }
 
+TEST(DnsBypass, DropsBroadcastsOnlyIfNoPortAdmitsThem) {
+  EXPECT_EQ(acls_of("ingress = []", "security-groups = 'g'").at("drop"),
+            "drop (eth.dst == $dns_bypass.s || eth.mcast)");
+}
+
+TEST(DnsBypass, GivesWayToAnAclOfItsName) {
+  const Matches acls =
+      acls_of("ingress = []",
+              "acls.'dns-bypass.drop' = { direction = 'from-lport', priority = 5, action = 'drop', "
+              "match = 'udp.src == 53 && udp.dst == 53 && ip6' }");
+  EXPECT_EQ(acls.at("drop"), "drop ip6");
+  EXPECT_EQ(acls.at("drop_"), "drop eth.dst == $dns_bypass.s");
+}
+
 TEST(DnsBypass, SparesTheSendersOfARule) {
   const Matches acls = acls_of("ingress = [{ from = '10.0.7.0/24', udp = 53 }]");
   ASSERT_EQ(acls.size(), 2U);

@@ -68,6 +68,14 @@ Result<> add_breakages(const GuardedChange& change, const Desired& desired, Sess
   return {};
 }
 
+/// True if a chassis gets other settings that a sandbox imitates.
+bool changes_forwarding(const Plan& plan) {
+  return std::ranges::any_of(plan.changes, [](const Change& change) {
+    return change.verb == Verb::update && (change.touches("external_ids:ovn-encap-type") ||
+                                           change.touches("external_ids:ovn-chassis-mac-mappings"));
+  });
+}
+
 }  // namespace
 
 Result<std::vector<StepReport>> results_before(const LiveRows& rows, const Desired& desired,
@@ -87,7 +95,9 @@ bool needs_simulation(const Planned& planned) {
   if (!desired.safety.guards_changes() || desired.checks.empty() || desired.options.destroys ||
       desired.options.scope.renewals || desired.mode() == Mode::chassis)
     return false;
-  if (changes_networks(asked_plan(planned)) || !unaccepted_losses(planned).empty()) return true;
+  if (changes_networks(asked_plan(planned)) || changes_forwarding(asked_plan(planned)) ||
+      !unaccepted_losses(planned).empty())
+    return true;
   const CheckRecord record = CheckRecord::in(planned.facts, desired);
   // While the northbound database cannot be read, the hosts must remain repairable.
   return desired.options.scope.whole() && resources::global_ids(planned.facts) != nullptr &&
@@ -101,8 +111,8 @@ Result<std::vector<StepReport>> broken_checks(const Planned& planned, Session& s
   KILN_TRY_ASSIGN(LiveRows live, read_live_rows(desired, session.seams(), session.limits()));
   // A database that the plan creates starts with this row.
   if (ovsdb::Table& global = live.tables["NB_Global"]; global.empty()) global[{}] = {};
-  const LiveRows after{planner::tables_after(live.tables, asked_plan(planned)), live.release,
-                       live.southbound};
+  const LiveRows after{planner::tables_after(live.tables, asked_plan(planned)), live.release, live.southbound,
+                       true};
   std::vector<std::size_t> all(desired.checks.size());
   std::iota(all.begin(), all.end(), 0);
   KILN_TRY_ASSIGN(std::vector<StepReport> reports, session.simulate(desired, all, after));

@@ -66,6 +66,7 @@ struct LiveRows {
   std::string release;  ///< of its ovn-northd, such as "25.03"; "" if unknown
   /// The southbound tables Chassis, Encap and Service_Monitor. A table that could not be read is missing.
   ovsdb::Tables southbound = {};
+  bool is_planned = false;  ///< the nodes then have their configured settings, not those in `southbound`
 };
 Result<LiveRows> read_live_rows(const Desired& desired, Seams& seams, const Limits& limits);
 

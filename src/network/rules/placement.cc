@@ -45,7 +45,9 @@ class NodeDependence {
 
   void check() {
     const Desired* const desired = model_.desired();
-    if (nodes_ == 1 && desired != nullptr && desired->mode() == Mode::hosts) return;
+    if (nodes_ == 1 && desired != nullptr && desired->mode() == Mode::hosts &&
+        desired->firewall.chassis.empty())
+      return;
     const auto acls = acls_by_switch(model_);
     const bool has_jumbo_underlay =
         std::ranges::any_of(model_.all(catalog::logical_switch()), [&](const Row& on) {
@@ -155,27 +157,15 @@ class NodeDependence {
              "limit the drop to the guests with `inport`, or let the exception test the senders' addresses");
   }
 
-  /// With a load balancer, the switch tracks the connections on its physical network. Each node routes its
-  /// own packets onto that network, so the node that routes a reply has not seen the request there.
   void check_balancers(const Row& on) {
-    if (model_.localnets_of(on).empty()) return;
-    const std::vector<const Row*> balancers = model_.load_balancers_of(on);
-    const auto ports = model_.children(on, catalog::logical_switch_port());
-    if (balancers.empty() || std::ranges::none_of(ports, [](const Row& port) { return is_host_port(port); }))
-      return;
-    for (const Link& link : model_.links_of(on))
-      if (is_distributed(link))
-        warn(on, "physnet",
-             fmt::format("{} has {}, so it drops the replies that {} routes to its guests on another node",
-                         on.subject(), balancers.front()->subject(), link.router().subject()),
-             "attach load balancers only to the other switches, and use no `forwards`; or give the switch a "
-             "router with only physical networks and an `uplink`");
-  }
-
-  /// True if each node routes for its own guests.
-  bool is_distributed(const Link& link) const {
-    return link.router().option("chassis").empty() && !is_gateway_port(model_, *link.router_port) &&
-           link.router_port->option("reside-on-redirect-chassis") != "true";
+    if (const Row* const router = router_around_tracking(model_, on))
+      warn(
+          on, "physnet",
+          fmt::format(
+              "{} has {}, so it drops the TCP connections that {} routes between its guests and another node",
+              on.subject(), model_.load_balancers_of(on).front()->subject(), router->subject()),
+          "attach load balancers only to the other switches, and use no `forwards`; or give the switch a "
+          "router with only physical networks and an `uplink`");
   }
 
   void check_peer(const Row& port) {
@@ -197,7 +187,8 @@ class NodeDependence {
                gateway.port->option("redirect-type") != "bridged" &&
                number_in<int>(gateway.port->option("gateway_mtu")).value_or(kEthernetMtu) > kTunnelMtu;
       };
-      if (!is_distributed(link) || std::ranges::none_of(gateways_of(model_, link.router()), takes_tunnel))
+      if (!is_distributed(model_, link) ||
+          std::ranges::none_of(gateways_of(model_, link.router()), takes_tunnel))
         continue;
       SwitchHosts hosts(model_, on);
       for (const Row& port : model_.children(on, catalog::logical_switch_port()))

@@ -25,7 +25,8 @@ class Attempt(NamedTuple):
         """A handshake alone disproves a denial, if its address shows who answered."""
         if self.denied and outcome.connected and (self.target is None or self.is_direct):
             return True
-        return bool(outcome) and (self.target is None or (outcome.reached is self.target and outcome.reached_port == self.port))
+        is_answered = bool(outcome) or (self.denied and outcome.connected and self.connection.protocol != "tcp")
+        return is_answered and (self.target is None or (outcome.reached is self.target and outcome.reached_port == self.port))
 
 
 def version(address):
@@ -155,7 +156,7 @@ class World:
                 if None in (turn, source_turn) or turn == source_turn:
                     # OVN may take a datagram from port 53 for its own answer.
                     source_ports = [0] + [53] * (denies and protocol == "udp" and target is not None)
-                    found |= {Attempt(Connection(host, way, protocol, number, SIZE, source, source_port), target, port,
+                    found |= {Attempt(Connection(host, way, protocol, number, SIZE, source, source_port, replies=2), target, port,
                                       source_turn if turn is None or way != address else turn, denies, way == address and self.is_unique(way))
                               for way, number in ways if way != source or not denies for source_port in source_ports}
         return found

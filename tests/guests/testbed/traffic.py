@@ -27,6 +27,7 @@ class Connection:
     size: int | None = None  # of the data each way; by default 16 KiB for TCP, and else as much as fits one packet
     source_address: str | None = None  # the host need not have it, so it can be forged
     source_port: int = 0
+    replies: int = 1  # that UDP and ICMP must get, one after the other
 
     def __post_init__(self):
         if self.protocol not in ("tcp", "udp", "icmp") or (self.port is None) != (self.protocol == "icmp"):
@@ -47,7 +48,7 @@ class Outcome:
     reached: Host | None  # the host that received data, even if its reply was lost
     seen_source: str | None  # the client's address as that host saw it
     reached_port: int | None
-    connected: bool  # connect() succeeded for TCP
+    connected: bool  # connect() succeeded for TCP, or a first datagram was answered
     retransmissions: int  # of the TCP client
 
     def __bool__(self):
@@ -94,7 +95,8 @@ class Client:
 
     def retransmissions(self):
         """tcpi_total_retrans of struct tcp_info."""
-        info = self.socket.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 104) if self.connected else bytes(104)
+        is_open = self.connected and self.connection.protocol == "tcp"
+        info = self.socket.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 104) if is_open else bytes(104)
         return int.from_bytes(info[100:], sys.byteorder)
 
     async def stream(self, timeout, size):
@@ -117,6 +119,11 @@ class Client:
             await asyncio.gather(sending, return_exceptions=True)
 
     async def datagrams(self, timeout, size, mtu):
+        for _ in range(self.connection.replies):
+            await self.datagram(timeout, size, mtu)
+            self.connected = True
+
+    async def datagram(self, timeout, size, mtu):
         loop = asyncio.get_running_loop()
         ipv4 = self.socket.family == socket.AF_INET
         header = bytes([8 if ipv4 else 128]) + bytes(7) if self.connection.protocol == "icmp" else b""
