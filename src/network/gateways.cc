@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "catalog/catalog.h"
+#include "network/filters.h"
 #include "network/ports.h"
 
 namespace kiln::network {
@@ -97,14 +98,19 @@ bool is_distributed(const Model& model, const Link& link) {
          link.router_port->option("reside-on-redirect-chassis") != "true";
 }
 
-const Row* router_around_tracking(const Model& model, const Row& on) {
-  if (model.localnets_of(on).empty() || model.load_balancers_of(on).empty() ||
-      std::ranges::none_of(model.children(on, catalog::logical_switch_port()),
-                           [](const Row& port) { return is_host_port(port); }))
-    return nullptr;
-  for (const Link& link : model.links_of(on))
-    if (is_distributed(model, link) && !gateways_of(model, link.router()).empty()) return &link.router();
-  return nullptr;
+std::map<const Row*, const Row*> switches_that_track_one_way(const Model& model) {
+  std::map<const Row*, const Row*> found;
+  const auto is_guest = [](const Row& port) { return is_host_port(port); };
+  for (const Row& on : model.all(catalog::logical_switch()))
+    if (!model.localnets_of(on).empty() && !model.load_balancers_of(on).empty() &&
+        std::ranges::any_of(model.children(on, catalog::logical_switch_port()), is_guest))
+      for (const Link& link : model.links_of(on))
+        if (is_distributed(model, link)) found.emplace(&on, &link.router());
+  if (found.empty() || model.global_option("use_ct_inv_match") == "false") return {};
+  const auto acls = acls_by_switch(model);
+  std::erase_if(found,
+                [&](const auto& each) { return !acls.contains(each.first) || acls.at(each.first).empty(); });
+  return found;
 }
 
 }  // namespace kiln::network

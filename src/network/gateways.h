@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -63,9 +64,9 @@ std::set<Prefix> networks_behind(const Model& model, const Row& router);
 
 /// True if each node routes over this link for its own guests.
 bool is_distributed(const Model& model, const Link& link);
-/// With a load balancer, a switch tracks the connections on its physical network if its router has a gateway.
-/// If each node routes its own packets onto that network, one of them sees only one direction of a
-/// connection. Returns such a router of a switch with guests, or null.
-const Row* router_around_tracking(const Model& model, const Row& on);
+/// A switch with a load balancer tracks the connections on its physical network, and one with ACLs drops the
+/// invalid ones. If each node routes its own packets onto that network, it sees only one direction of them.
+/// Returns those switches with guests, each with such a router.
+std::map<const Row*, const Row*> switches_that_track_one_way(const Model& model);
 
 }  // namespace kiln::network

@@ -110,14 +110,16 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   run -0 kiln test
 }
 
-@test "a load balancer on a VLAN drops the connections that two nodes route" {
+@test "a load balancer on a VLAN drops the connections that two nodes route, so a router leaves it out" {
   gateway
   vlan 'router = "r", mtu = 1400'
   check v/v1 a/a1 allow
-  run -0 kiln test
   add 'load-balancers.l = { router = "r", vips = { "10.0.9.1:80" = "b/b1:80" } }'
+  run -0 kiln test
+  [[ $output != *depends-on-node* ]]
+  sed -i 's/mtu = 1400/&, load-balancers = ["l"]/' "$file"
   run -1 kiln test
-  shows "switch ?v? has load balancer ?l?, so it drops the TCP connections*partly allowed"
+  shows "switch ?v? has ACLs and load balancer ?l?, so it drops the TCP connections*partly allowed"
   sed -i "s|from = 'v/v1', to = 'a/a1'|from = 'a/a1', to = 'v/v1'|" "$file"
   run -1 kiln test
   shows "undecided*the kernel datapath drops it"

@@ -41,7 +41,8 @@ PYTHON
 }
 
 @test "the load balancer is the cause, not an SNAT rule on the same path" {
-  sed -i 's/10.0.1.11:8443,10.0.1.12:8443/198.51.100.9:8443/' "$file"
+  # On the router, it would keep SNAT from the later datagrams.
+  sed -i 's/10.0.1.11:8443,10.0.1.12:8443/198.51.100.9:8443/; /^\[routers.edge\]/{n;d}' "$file"
   printf '[load-balancers.shop]\nprotocol = "udp"\n' >> "$file"
   run -0 kiln trace web/web2 203.0.113.80 udp/443
   shows "NAT rule edge/web*allowed by load balancer shop"

@@ -23,7 +23,6 @@
 #include "checks/packets/rounds.h"
 #include "checks/paths/dns_responder.h"
 #include "checks/paths/first_hop.h"
-#include "network/gateways.h"
 #include "ovsdb/deadline.h"
 
 namespace kiln::checks {
@@ -163,21 +162,23 @@ void Prober::note_balancers(const Course& course, Way& way, Trial& trial) const 
 
 /// The sandbox's datapath keeps a TCP connection of which it sees only one direction. The kernel's does not.
 void Prober::note_tracking(const Course& course, Way& way, const Probe& probe) const {
-  const Seats& seats = testbed_.seats();
-  const bool is_together = !probe.from.port.empty() && !probe.to.port.empty() &&
-                           seat_of(probe.from.port, seats) == seat_of(probe.to.port, seats);
-  if (probe.service.protocol != Protocol::tcp || is_together || !way.doubt.empty() ||
-      !testbed_.chassis().may_use_kernel() || !testbed_.chassis().several_may_be_up())
+  const auto is_with_source = [&](const Arrival& arrival) {
+    return arrival.port != nullptr && !probe.from.port.empty() &&
+           seat_of(arrival.port->label, testbed_.seats()) == seat_of(probe.from.port, testbed_.seats());
+  };
+  const auto is_switch = [](const network::Row* row) { return row->kind == &catalog::logical_switch(); };
+  if (probe.service.protocol != Protocol::tcp || !way.doubt.empty() || !testbed_.chassis().may_use_kernel() ||
+      !testbed_.chassis().several_may_be_up())
     return;
-  for (const network::Row* const row : course.rows) {
-    const network::Row* const router =
-        row->kind == &catalog::logical_switch() ? router_around_tracking(network_.model(), *row) : nullptr;
-    if (router == nullptr || !course.datapaths.contains(router->uuid)) continue;
-    way.doubt = fmt::format(
-        "the kernel datapath drops it, because {} has a load balancer and sees only one direction of it",
-        network_.title_of(*row));
-    way.doubts_denial = false;
-  }
+  for (const auto& [on, router] : one_way_switches_)
+    if (course.datapaths.contains(on->uuid) && course.datapaths.contains(router->uuid) &&
+        std::ranges::any_of(course.rows,
+                            [&](const network::Row* row) { return row != on && is_switch(row); }) &&
+        !std::ranges::all_of(course.open, is_with_source)) {
+      way.doubt = "the kernel datapath drops it, because " + network_.title_of(*on) +
+                  " has a load balancer and sees only one direction of it";
+      way.doubts_denial = false;
+    }
 }
 
 /// Returns the outcome if no packet is needed for it. Otherwise it adds the ports to plug to `labels`.

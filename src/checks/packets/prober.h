@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -16,6 +17,7 @@
 #include "checks/probes/columns.h"
 #include "checks/probes/probe.h"
 #include "checks/testbed/testbed.h"
+#include "network/gateways.h"
 
 namespace kiln::checks {
 
@@ -77,6 +79,8 @@ class Prober {
   const Forwarding& forwarding_;
   const Network& network_;
   Hosts hosts_;
+  std::map<const network::Row*, const network::Row*> one_way_switches_ =
+      switches_that_track_one_way(network_.model());
   Monitors monitors_{testbed_, hosts_, forwarding_};
   const UnsupportedSettings& unsupported_;
   std::vector<int> source_ports_;

@@ -1,4 +1,5 @@
 #include "config/sugar/expand.h"
+#include "config/sugar/shorthands.h"
 
 #include <algorithm>
 #include <set>
@@ -90,6 +91,7 @@ void expand(Desired& desired, const LiveAddresses& live, Diags& diags) {
   complete_workloads(desired);
   to.next_step();
   expand_router_defaults(to);
+  spare_routed_vlans(to);
   check_advertised(desired, diags);
   check_advertised_families(desired, diags);
   check_vxlan(desired, diags);

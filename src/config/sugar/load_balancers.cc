@@ -21,6 +21,7 @@
 #include "config/sugar/shorthands.h"
 #include "config/sugar/wiring.h"
 #include "model/row.h"
+#include "network/gateways.h"
 
 // `router` and `health-check` of a load balancer, and backends that are written as ports or groups.
 
@@ -264,6 +265,26 @@ void expand_load_balancers(Expansion& to, const MonitorAddresses& monitors) {
   BalancerExpansion expansion(to, monitors);
   for (auto& [name, balancer] : to.rows(catalog::load_balancer())) expansion.expand(balancer);
   expansion.attach_groups();
+}
+
+void spare_routed_vlans(Expansion& to) {
+  const Desired& desired = to.desired();
+  const bool has_one_node =
+      desired.mode() == Mode::hosts && desired.nodes.size() == 1 && desired.firewall.chassis.empty();
+  if (has_one_node || desired.rows_of(catalog::load_balancer_group()).empty()) return;
+  to.next_step();
+  std::vector<std::string> labels;
+  for (const auto& [on, router] : switches_that_track_one_way(to.model()))
+    if (!gateways_of(to.model(), *router).empty()) labels.push_back(on->label());
+  const auto is_generated = [&](const std::string& name) {
+    const RowSpec* const group = desired.find(catalog::load_balancer_group(), name);
+    return group != nullptr && group->generated && to.has_defaults(4);
+  };
+  for (const std::string& label : labels) {
+    RowSpec& on = to.desired().row(catalog::logical_switch(), label);
+    std::vector<std::string> groups = on.texts("load-balancer-groups");
+    if (std::erase_if(groups, is_generated) > 0) on["load-balancer-groups"] = std::move(groups);
+  }
 }
 
 CheckedBackends checked_backends(Desired& desired) {

@@ -74,6 +74,8 @@ void expand_peers(Expansion& to);
 void expand_floating_ips(Expansion& to);
 void expand_forwards(Expansion& to);
 void expand_load_balancers(Expansion& to, const MonitorAddresses& monitors);
+/// Takes the load balancers of a router with a gateway off the switches whose routed TCP they would break.
+void spare_routed_vlans(Expansion& to);
 void expand_security_rules(Expansion& to, const std::vector<SharedAddress>& shared);
 void check_security_groups(Expansion& to);
 /// Applies the ingress rules of the groups to the datagrams that OVN takes for its own DNS answers.

@@ -55,12 +55,12 @@ class NodeDependence {
                  mtu_of_switch(on).value_or(0) > kTunnelMtu;
         });
     for (const Row& on : model_.all(catalog::logical_switch())) {
-      check_balancers(on);
       if (!has_jumbo_underlay) check_tunnel_mtu(on);
       if (acls.contains(&on) &&
           !std::ranges::all_of(acls.at(&on), [](const Row* acl) { return is_of_shorthand(*acl); }))
         check_acls(on, acls.at(&on));
     }
+    check_balancers();
     for (const Row& port : model_.all(catalog::logical_router_port())) check_peer(port);
   }
 
@@ -157,15 +157,14 @@ class NodeDependence {
              "limit the drop to the guests with `inport`, or let the exception test the senders' addresses");
   }
 
-  void check_balancers(const Row& on) {
-    if (const Row* const router = router_around_tracking(model_, on))
-      warn(
-          on, "physnet",
-          fmt::format(
-              "{} has {}, so it drops the TCP connections that {} routes between its guests and another node",
-              on.subject(), model_.load_balancers_of(on).front()->subject(), router->subject()),
-          "attach load balancers only to the other switches, and use no `forwards`; or give the switch a "
-          "router with only physical networks and an `uplink`");
+  void check_balancers() {
+    for (const auto& [on, router] : switches_that_track_one_way(model_))
+      warn(*on, "physnet",
+           fmt::format("{} has ACLs and {}, so it drops the TCP connections that {} routes between its "
+                       "guests and another node",
+                       on->subject(), model_.load_balancers_of(*on).front()->subject(), router->subject()),
+           "attach load balancers only to the other switches, or give the switch a router with only physical "
+           "networks and an `uplink`");
   }
 
   void check_peer(const Row& port) {
