@@ -455,9 +455,8 @@ struct Desired {
   std::map<std::string, NodeSpec> nodes;    ///< but those that are dead
   std::map<std::string, NodeSpec> dead;     ///< powered off for good; the others let them go
   std::map<std::string, NodeSpec> waiting;  ///< on machines that former nodes have to leave first
-  /// For a sandbox: the configuration's nodes and its mode. Checks simulate those nodes.
-  std::map<std::string, NodeSpec> simulated_nodes;
-  Mode simulated_mode = Mode::offline;
+  /// For a sandbox: the tables about the nodes, which checks simulate. Otherwise null.
+  std::shared_ptr<const Desired> simulated_hosts;
   SshSpec ssh;                                  ///< [ssh]: what a node's own comes over
   std::map<std::string_view, SharedRows> rows;  ///< of the northbound, by the name of their kind
   GlobalSpec global;

@@ -34,11 +34,23 @@ after_balancing() { add "switches.b.acls.$1 = { direction = 'from-lport', priori
     two_subnets > "$file"
     balancer "protocol = '$protocol', health-check = true, ip-port-mappings = { '10.0.2.11' = 'b/b1:10.0.2.254' }"
     check "from = 'a/a1', to = 'load-balancer/l', $protocol = 80"
+    add "load-balancers.other = { router = 'r', protocol = '$protocol', health-check = true, vips = { '10.0.9.81:80' = 'b/b1:80' } }"
     run -1 kiln test
     shows "OVN leaves out the backend 10.0.2.11:80"
-    sed -i 's|b/b1:10|b-b1:10|' "$file"
+    # A monitor on another port is never sent, and stays online.
+    sed -i 's|b/b1:10|a-a1:10|' "$file"
     run -0 kiln test
   done
+}
+
+@test "each IP version and protocol has its own health check" {
+  sed -i 's|"10.0.\(.\).0/24"|["10.0.\1.0/24", "fd00:\1::/64"]|; /ports/s/\.ip = .*/ = {}/' "$file"
+  add "load-balancers.l = { router = 'r', health-check = true, vips = { '10.0.9.1:53' = 'b/b1:53', '[fd00:9::1]:53' = 'b/b1:53' } }" \
+    "load-balancers.u = { router = 'r', protocol = 'udp', health-check = true, vips = { '10.0.9.2:53' = 'b/b1:53' } }" \
+    "checks = [{ from = 'a/a1', to = '10.0.9.1', tcp = 53 }, { from = 'a/a1', to = 'fd00:9::1', tcp = 53 }, { from = 'a/a1', to = '10.0.9.2', udp = 53 }]"
+  run -0 kiln test
+  after_balancing no 400 'tcp && ip4.dst == 10.0.2.254'
+  [ "$(kiln test --json | jq -c '[.checks[].passed]')" = "[false,true,true]" ]
 }
 
 @test "a comparison lists a VIP whose health checks are now dropped" {
@@ -53,6 +65,7 @@ after_balancing() { add "switches.b.acls.$1 = { direction = 'from-lport', priori
 @test "a health check may use the router's address on a release that supports it" {
   balancer 'health-check = true, ip-port-mappings = { "10.0.2.11" = "b-b1:10.0.2.1" }'
   check 'from = "a/a1", to = "load-balancer/l", tcp = 80'
+  kiln sandbox fetch --ovn 26.03
   run -0 kiln test --ovn 26.03
   run -1 kiln test --ovn 25.03
 }
@@ -143,6 +156,7 @@ after_balancing() { add "switches.b.acls.$1 = { direction = 'from-lport', priori
 }
 
 @test "a release that is newer than the tested ones gets a warning" {
+  kiln sandbox fetch --ovn 26.03
   run -0 kiln test --ovn 26.03
   [[ $output != *"not tested"* ]]
   # The same programs, of which ovn-northd gives another version.

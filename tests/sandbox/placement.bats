@@ -56,6 +56,10 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   nodes 1 2
   add 'nodes.n2.state = "maintenance"'
   run -1 kiln test
+  kiln sandbox up
+  apply --sandbox
+  run -1 kiln verify --sandbox
+  shows "partly allowed"
   for node in n1 n2; do
     cp plain "$file"
     nodes 1 2 3
@@ -134,8 +138,11 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
     'routers.q.uplink = [{ physnet = "public", vlan = 30, address = "198.18.30.3/24", gateway = "198.18.30.1", nodes = ["n1"], inbound = ["198.19.0.0/24"] }]' \
     'switches.v = { physnet = "public", vlan = 110, subnet = "198.19.0.0/24", mtu = 1400, router = "q", ports.v1 = {} }' \
     'load-balancers.l = { router = "q", vips = { "10.8.1.80:22" = "v/v1:22" } }' > "$file"
-  check a/a1 v/v1 allow
+  add 'checks = [{ from = ["a/a1", "198.51.100.7"], to = "v/v1", tcp = 22 }]'
   run -0 kiln test
+  sed -i 's/, inbound = .*\] }/ }/' "$file"
+  run -1 kiln test
+  shows "2 of 2 probes*it works only if a physical router is on the network of switch v*inbound"
 }
 
 @test "a stateless reply passes only within one node" {
@@ -223,5 +230,6 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
 }
 
 @test "on generated networks of listed rows, one chassis gives the results of several" {
+  kiln sandbox fetch --ovn 26.03
   KILN=$KILN PYTHONDONTWRITEBYTECODE=1 "$BATS_TEST_DIRNAME/one_chassis.py" 26.03 1 4
 }

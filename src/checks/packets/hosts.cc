@@ -295,6 +295,14 @@ void Hosts::transmit(const Packet& packet, Conversation& conversation) {
   };
   if (!testbed_.wire().has(hop.interface))
     return end_with(attempt, false, hop.interface + " is not connected to any chassis that is up");
+  if (const RouterLink* const gateway =
+          hop.source_mac == kOutsideMac && !hop.mac ? forwarding_.only_router_to(hop.neighbour) : nullptr;
+      gateway != nullptr && gateway->port.on == hop.on &&
+      std::ranges::none_of(gateway->networks, [&](const Prefix& own) { return own.contains(frame.source); }))
+    attempt.doubt = fmt::format(
+        "it works only if a physical router is on the network of switch {}; to route it through OVN, list "
+        "that network in `inbound` of the uplink",
+        network_.switches().at(hop.on).label);
   const Neighbour neighbour{hop.interface, hop.vlan, hop.neighbour};
   const bool is_forwarded = !frame.bytes.empty();
   if (!hop.mac && hop.neighbour.is_link_local() && !neighbours_.contains(neighbour))
@@ -337,6 +345,9 @@ void Hosts::on_frame(const std::string& interface, const Frame& frame) {
   }
   if (frame.foreign_sequence) return;
   if (frame.kind == FrameKind::solicitation) return on_solicitation(interface, frame);
+  // OVN answers for the source of its IPv6 health checks to a multicast address.
+  if (frame.kind == FrameKind::advertisement && frame.destination_mac >> 32U == 0x3333)
+    return on_advertisement(interface, frame);
   const auto found = network_.ports().find(interface);
   const bool is_for_port =
       found != network_.ports().end() && found->second.macs.contains(frame.destination_mac);

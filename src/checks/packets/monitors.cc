@@ -40,10 +40,7 @@ Result<> Monitors::examine(const std::set<Arrival>& backends) {
   std::map<Arrival, ovsdb::Row> due;
   for (const ovsdb::Row& row : backends.empty() ? std::vector<ovsdb::Row>() : testbed_.monitors()) {
     const Arrival backend = backend_of(row, forwarding_.network());
-    const bool is_udp = text_in(row, "protocol") == "udp";
-    if (backend.port != nullptr || forwarding_.network().users(backend.destination.ip).size() != 1)
-      monitored_.emplace(backend.destination, is_udp);
-    if (is_udp || backend.port == nullptr || !backends.contains(backend) ||
+    if (text_in(row, "protocol") == "udp" || backend.port == nullptr || !backends.contains(backend) ||
         !results_.try_emplace(backend).second)
       continue;
     due[backend] = for_one_request(row);
@@ -107,12 +104,20 @@ Result<> Monitors::examine_some(const std::map<Arrival, ovsdb::Row>& monitors) {
   return testbed_.forget_connections();
 }
 
-std::string Monitors::why_offline(const Arrival& backend, Protocol protocol) const {
-  if (!monitored_.contains({backend.destination, protocol == Protocol::udp}))
+/// ovn-northd creates no monitor without an enabled port. One on another port than the backend's stays
+/// online.
+std::string Monitors::why_offline(const Arrival& backend, const Translation& vip) const {
+  const auto mapping =
+      network::read_backend_mapping(vip.row->entry("ip-port-mappings", backend.destination.host()));
+  const network::Row* const port =
+      forwarding_.network().model().named(catalog::logical_switch_port(), mapping.port);
+  if (mapping.is_remote) return "";
+  if (port == nullptr || !port->flag("enabled") || !mapping.source)
     return fmt::format(
-        "OVN leaves out the backend {}, because `ip-port-mappings` names no port with that address for its "
-        "health check",
+        "OVN leaves out the backend {}, because `ip-port-mappings` gives its health check no enabled port "
+        "and source",
         backend.destination.text());
+  if (vip.protocol == Protocol::udp || backend.port == nullptr || backend.port->uuid != port->uuid) return "";
   const auto found = results_.find(backend);
   return found == results_.end() ? "" : found->second;
 }

@@ -20,8 +20,8 @@ class Monitors {
 
   /// Tries those of the plugged backends that have a monitor for TCP, each once. UDP needs no answer.
   Result<> examine(const std::set<Arrival>& backends);
-  /// "" if the backend of a VIP with a health check is online.
-  std::string why_offline(const Arrival& backend, Protocol protocol) const;
+  /// "" if the backend of this VIP with a health check gets connections.
+  std::string why_offline(const Arrival& backend, const Translation& vip) const;
 
  private:
   Result<> examine_some(const std::map<Arrival, ovsdb::Row>& monitors);
@@ -31,7 +31,6 @@ class Monitors {
   Hosts& hosts_;
   const Forwarding& forwarding_;
   std::map<Arrival, std::string> results_;
-  std::set<std::pair<Via, bool>> monitored_;  ///< each backend's address, and whether that is of UDP
 };
 
 /// The backend that a row of Service_Monitor is about. Its port is null if the network lacks it.

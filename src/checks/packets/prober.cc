@@ -147,7 +147,7 @@ void Prober::note_balancers(const Course& course, Way& way, Trial& trial) const 
           std::ranges::count(course.destinations, vip->outer) > 0 &&
           std::ranges::count(vip->inner, arrival.destination) > 0 &&
           (arrival.port == nullptr || testbed_.can_plug(*arrival.port)))
-        trial.backends.insert(arrival);
+        trial.backends.emplace(arrival, vip);
   for (const network::Row* const row : course.rows) {
     if (row->kind != &catalog::load_balancer() || !way.is_open || row->option("affinity_timeout").empty())
       continue;
@@ -362,8 +362,8 @@ Result<> Prober::judge_long_paths(const std::set<Attempt*>& attempts) {
 }
 
 void Prober::judge_backends(const Trial& trial, Outcome& outcome) const {
-  for (const Arrival& backend : trial.backends)
-    if (std::string why = monitors_.why_offline(backend, trial.probe->service.protocol);
+  for (const auto& [backend, vip] : trial.backends)
+    if (std::string why = monitors_.why_offline(backend, *vip);
         !why.empty() && outcome.verdict == Verdict::allow &&
         (backend.port == nullptr ||
          std::ranges::count(trial.attempts, backend.port->label, &Attempt::receiver) > 0)) {
@@ -465,7 +465,8 @@ Result<std::vector<Outcome>> Prober::run(const std::vector<Probe>& probes,
   KILN_TRY(testbed_.plug(labels));
   KILN_TRY(testbed_.use_exact_flows(false));
   std::set<Arrival> backends;
-  for (const Trial& trial : trials) backends.insert(trial.backends.begin(), trial.backends.end());
+  for (const Trial& trial : trials)
+    for (const auto& [backend, vip] : trial.backends) backends.insert(backend);
   KILN_TRY(monitors_.examine(backends));
   on_progress(0);
   for (std::size_t first = 0; first < trials.size(); first += kProbesAtOnce) {

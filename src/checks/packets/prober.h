@@ -54,8 +54,8 @@ class Prober {
     std::vector<std::vector<Claim>> claims = {};  ///< each assignment of the shared addresses on its ways
     std::optional<Claim> unassigned = {};
     std::vector<Attempt> attempts = {};
-    bool teaches = false;             ///< it is the first for one of Course::physical_neighbours
-    std::set<Arrival> backends = {};  ///< of load balancers with health checks
+    bool teaches = false;  ///< it is the first for one of Course::physical_neighbours
+    std::set<std::pair<Arrival, const Translation*>> backends = {};  ///< of load balancers with health checks
     std::set<std::string> assumptions = {};
   };
 

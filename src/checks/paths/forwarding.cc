@@ -170,6 +170,26 @@ bool Forwarding::exposes(const Localnet& localnet, const RouterLink& link, const
   return rules_.certain_drop(link.port.on, "from-lport", packet) == nullptr;
 }
 
+const RouterLink* Forwarding::only_router_to(const Ip& address) const {
+  for (const Port* const guest : network().users(address)) {
+    const Switch& on = network().switches().at(guest->on);
+    if (on.localnets.empty()) continue;
+    const auto routes =
+        guest->address(address).value_or(HostAddress{}).routes.value_or(std::vector<HostRoute>());
+    for (const RouterLink& link : on.routers) {
+      const auto is_physical = [&](const Route& route) {
+        return network().is_outside(route.next_hop) &&
+               std::ranges::any_of(link.networks,
+                                   [&](const Prefix& own) { return own.contains(route.next_hop); });
+      };
+      if (std::ranges::any_of(routes, [&](const HostRoute& route) { return link.takes_default(route); }) &&
+          std::ranges::none_of(network().routes(), is_physical))
+        return &link;
+    }
+  }
+  return nullptr;
+}
+
 const std::vector<FirstHop>& Forwarding::hops_of_physical_router(const Ip& destination) const {
   const auto [known, is_new] = physical_routes_.try_emplace(destination);
   std::vector<FirstHop>& hops = known->second;
@@ -180,15 +200,10 @@ const std::vector<FirstHop>& Forwarding::hops_of_physical_router(const Ip& desti
         if (may_route(uuid, link) && exposes(each->localnets.front(), link, destination))
           hops.push_back(hop_from_outside(each->localnets.front(), destination, &link));
   };
-  // The physical routers are not on a network whose guests have a router of OVN as their gateway.
-  for (const Port* const guest : network().users(destination))
-    for (const HostRoute& route :
-         guest->address(destination).value_or(HostAddress{}).routes.value_or(std::vector<HostRoute>()))
-      for (const RouterLink& gateway : network().switches().at(guest->on).routers)
-        if (gateway.takes_default(route) && !network().switches().at(guest->on).localnets.empty())
-          add_uplinks([&](const Uuid& on, const RouterLink& link) {
-            return on != guest->on && link.router == gateway.router;
-          });
+  if (const RouterLink* const gateway = only_router_to(destination))
+    add_uplinks([&](const Uuid& on, const RouterLink& link) {
+      return on != gateway->port.on && link.router == gateway->router;
+    });
   if (!hops.empty()) return hops;
   const std::vector<Uuid> owners = network().physical_owners(destination);
   for (const Uuid& on : owners) {

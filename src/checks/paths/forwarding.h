@@ -106,6 +106,9 @@ class Forwarding {
 
   /// True if a request that arrives like this may have reached the probe's target.
   bool is_target(const Probe& probe, const Arrival& arrival) const;
+  /// The router of OVN that is the gateway of this guest of a physical network. Null if it has another, or if
+  /// a route shows a physical router on that network.
+  const RouterLink* only_router_to(const Ip& address) const;
   /// How the physical routers deliver a packet for an address in OVN: that of a port on a physical network,
   /// a public one of a NAT rule or a VIP, or one in a network that a router neither translates nor filters.
   const std::vector<FirstHop>& hops_of_physical_router(const Ip& destination) const;

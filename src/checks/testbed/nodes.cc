@@ -31,11 +31,11 @@ Equipment Equipment::on(const std::set<std::string>& physnets) const {
   return part;
 }
 
-Chassis::Chassis(const Desired& desired, std::set<std::string> down, const engine::LiveRows* live)
-    : down_(std::move(down)),
-      knows_all_(desired.mode() == Mode::hosts || desired.simulated_mode == Mode::hosts) {
-  for (const auto* const nodes : {&desired.nodes, &desired.simulated_nodes})
-    for (const auto& [name, node] : *nodes) add_node(node);
+Chassis::Chassis(const Desired& configuration, std::set<std::string> down, const engine::LiveRows* live)
+    : down_(std::move(down)) {
+  const Desired& desired = configuration.simulated_hosts ? *configuration.simulated_hosts : configuration;
+  knows_all_ = desired.mode() == Mode::hosts;
+  for (const auto& [name, node] : desired.nodes) add_node(node);
   for (const auto& [name, node] : desired.dead) nodes_[name] = {};
   const bool has_others = live != nullptr && add_live_chassis(*live);
   for (const auto& [name, node] : nodes_) {

@@ -30,7 +30,7 @@ class Chassis {
  public:
   /// If the configuration has nodes and runs its own databases, only its nodes can be up. Otherwise kiln does
   /// not know all chassis, and assumes that any name exists. `down` overrides both.
-  Chassis(const Desired& desired, std::set<std::string> down, const engine::LiveRows* live = nullptr);
+  Chassis(const Desired& configuration, std::set<std::string> down, const engine::LiveRows* live = nullptr);
 
   bool is_stopped(const std::string& name) const { return down_.contains(name); }
   bool is_up(const std::string& name) const;

@@ -74,8 +74,7 @@ Desired for_sandbox(const Desired& desired, const std::string& directory, const 
   local.northbound.remotes = {northbound};
   local.southbound.remotes = {southbound};
   local.sandbox = directory;
-  local.simulated_nodes = desired.nodes;
-  local.simulated_mode = desired.mode();
+  local.simulated_hosts = std::make_shared<Desired>(desired);
   local.safety = desired.safety;
   local.audit.enabled = false;
   local.rows = desired.rows;
