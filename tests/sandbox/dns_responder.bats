@@ -57,6 +57,7 @@ deny() { add "checks = [{ from = '$1', to = '$2', udp = '$3', expect = 'deny' }]
   shows "denied*with udp.src 53*drop it in a ?from-lport? ACL"
 }
 
+# bats test_tags=extended
 @test "a comparison lists the datagrams from port 53 that a change lets pass" {
   add 'security-groups.db.ingress = [{ from = "b/b3", udp = 53 }]' 'switches.b.ports."b[2-3]".ip = "10.0.2.{n+10}"'
   commit
@@ -67,6 +68,7 @@ deny() { add "checks = [{ from = '$1', to = '$2', udp = '$3', expect = 'deny' }]
   add 'switches.b.dns = false' 'switches.a.dns = false'
   commit
   sed -i '/dns = false/d' "$file"
+  kiln sandbox fetch --ovn 23.03
   run -0 kiln test --since HEAD --ovn 23.03
   shows "UDP from port 53, which now passes the ingress rules*of switch b"
 }
