@@ -10,7 +10,6 @@
 
 #include "checks/packets/setup_messages.h"
 #include "checks/paths/dns_responder.h"
-#include "checks/paths/uncertain_replies.h"
 #include "checks/probes/limits.h"
 #include "checks/testbed/adapt.h"
 #include "network/host_settings.h"
@@ -21,7 +20,6 @@ namespace {
 
 using FrameKind = Frame::Kind;
 
-constexpr int kMostCorrections = 4;
 constexpr int kMostForwardings = 8;
 constexpr int kMostQuestions = 3;
 constexpr std::chrono::microseconds kKnockInterval{50'000};
@@ -47,17 +45,6 @@ std::string loss_of(const Frame& frame, const std::string& receiver) {
   if (kind == FrameKind::data_reply)
     return "the handshake with " + receiver + " completed, but its data did not come back";
   return "data passes, but a segment that only acknowledges it does not reach " + receiver;
-}
-
-void end_with(Attempt& attempt, bool is_undecided, std::string reason) {
-  (is_undecided ? attempt.is_undecided : attempt.is_explained) = true;
-  attempt.reason = std::move(reason);
-}
-
-void complete(Attempt& attempt) {
-  attempt.reached = Reached::source_again;
-  if (!attempt.is_undecided) attempt.reason.clear();
-  if (!attempt.doubt.empty()) end_with(attempt, true, attempt.doubt);
 }
 
 /// The link-local address of a port contains its MAC address, so a sender does not depend on its answer.
@@ -247,8 +234,8 @@ bool Hosts::fits_cable(const std::string& interface, const Frame& frame) {
   if (is_tunnel && !nodes.mtu_of("") && needed > network::kEthernetMtu)
     attempt.assumption = fmt::format("it assumes an underlay with an MTU of at least {}", needed);
   if (frame.size <= limit->second) return true;
-  end_with(
-      attempt, is_tunnel,
+  attempt.end(
+      is_tunnel,
       is_tunnel
           ? fmt::format("a packet of {} bytes does not fit a tunnel over an underlay of {}, and its sender "
                         "may not be told; give the switch an `mtu` of at most {}",
@@ -294,7 +281,7 @@ void Hosts::transmit(const Packet& packet, Conversation& conversation) {
     if (!attempt.is_undecided) attempt.reason = std::move(reason);
   };
   if (!testbed_.wire().has(hop.interface))
-    return end_with(attempt, false, hop.interface + " is not connected to any chassis that is up");
+    return attempt.end(false, hop.interface + " is not connected to any chassis that is up");
   if (const RouterLink* const gateway =
           hop.source_mac == kOutsideMac && !hop.mac ? forwarding_.only_router_to(hop.neighbour) : nullptr;
       gateway != nullptr && gateway->port.on == hop.on &&
@@ -440,167 +427,6 @@ bool Hosts::forward(const Frame& frame, Conversation& conversation) {
   if (++conversation.forwardings <= kMostForwardings)
     for (const FirstHop& hop : hops) transmit({hop, frame}, conversation);
   return !hops.empty();
-}
-
-void Hosts::on_refusal(const Frame& frame, Conversation& conversation) {
-  Attempt& attempt = *conversation.attempt;
-  Packet packet = conversation.last;
-  if (frame.mtu == 0) {
-    if (!std::exchange(attempt.is_explained, true)) attempt.reason += "; OVN refused it";
-  } else if (frame.destination == packet.frame.source &&
-             frame.refused_destination == packet.frame.destination && frame.mtu < packet.frame.size &&
-             ++conversation.corrections <= kMostCorrections) {
-    packet.frame.size = frame.mtu;
-    send(std::move(packet), conversation);
-  } else {
-    end_with(
-        attempt, false,
-        fmt::format("a packet of {} bytes is too large, and its sender cannot use the ICMP error about it",
-                    packet.frame.size));
-  }
-}
-
-void Hosts::on_client_packet(const std::string& interface, const Port* port, const Frame& frame,
-                             Conversation& conversation) {
-  Attempt& attempt = *conversation.attempt;
-  const Probe& probe = *attempt.probe;
-  if (port != nullptr && port->is_remote)
-    return end_with(
-        attempt, true,
-        "the request leaves through port " + interface + ", and kiln cannot know what lies behind it");
-  const bool is_own = port != nullptr && has_address(*port, frame.destination);
-  const bool is_for_outside =
-      network_.is_outside(frame.destination) || (probe.to.is_outside && probe.to.ip == frame.destination);
-  if (port != nullptr && !is_own && !is_for_outside)
-    return end_with(
-        attempt, true,
-        "the request was routed to " + interface + ", and kiln cannot know whether that host forwards it");
-  if (!forwarding_.is_target(probe, {is_own ? port : nullptr, {frame.destination, frame.destination_port}})) {
-    attempt.is_elsewhere = probe.via.has_value();
-    attempt.other_receiver = interface;
-    if (frame.kind == FrameKind::request)
-      end_with(attempt, false, "the request did not arrive, but went to " + interface);
-    return;
-  }
-  if (!is_own && !is_for_outside)
-    attempt.doubt = fmt::format(
-        "the request for {} left through {}, although a logical network uses that address, and kiln cannot "
-        "know whether an outside host has it; connect the router to that network, or use another address",
-        frame.destination.text(), interface);
-  if (exceeds_mtu(interface, frame.destination, frame.size, attempt))
-    return end_with(attempt, false,
-                    fmt::format("a packet of {} bytes exceeds the MTU of {}, and its sender is not told",
-                                frame.size, interface));
-  attempt.is_elsewhere = false;
-  if (is_own && frame.kind == FrameKind::request)
-    if (std::string doubt = reply_depends_on_hairpin(probe, frame, *port, network_); !doubt.empty()) {
-      attempt.reached = Reached::target;
-      attempt.receiver = interface;
-      return end_with(attempt, true, std::move(doubt));
-    }
-  const Via client{frame.source, frame.source_port};
-  if (frame.kind == FrameKind::request) conversation.client = client;
-  if (client != conversation.client && !attempt.doubt.empty()) return end_with(attempt, true, attempt.doubt);
-  if (client != conversation.client)
-    return end_with(
-        attempt, false,
-        fmt::format(
-            frame.protocol == Protocol::tcp
-                ? fmt::runtime("the SYN came from {} port {}, but a later segment from {} port {}, so the "
-                               "target resets the connection")
-                : fmt::runtime("the first request came from {} port {}, but the next one from {} port {}"),
-            conversation.client.ip.text(), conversation.client.port, client.ip.text(), client.port));
-  if (frame.kind == FrameKind::acknowledgement) return complete(attempt);
-  if (attempt.arrivals != nullptr && attempt.receiver.empty()) {
-    const std::pair own(attempt.source_port, attempt.ttl);
-    const auto first =
-        attempt.arrivals->try_emplace({interface, {frame.destination, frame.destination_port}}, own).first;
-    attempt.is_duplicate = first->second != own;
-    if (attempt.is_duplicate) return;
-  }
-  attempt.receiver = interface;
-  answer(interface, is_own ? port : nullptr, frame, conversation);
-}
-
-/// `port` is null unless the host has the packet's destination address.
-void Hosts::answer(const std::string& interface, const Port* port, const Frame& frame,
-                   Conversation& conversation) {
-  Attempt& attempt = *conversation.attempt;
-  Frame reply{.kind = frame.kind == FrameKind::request ? FrameKind::reply : FrameKind::data_reply,
-              .source = frame.destination,
-              .destination = frame.source,
-              .protocol = frame.protocol,
-              .source_port = frame.destination_port,
-              .destination_port = frame.source_port,
-              .id = frame.id,
-              .header = conversation.request.header,
-              .size = conversation.last.frame.size == 0 ? 0 : frame.size,
-              .payload = frame.payload.empty() ? "" : empty_dns_answer(frame.payload)};
-  const FirstHop back{interface, frame.vlan, frame.destination_mac, router_behind(interface, frame)};
-  if (port == nullptr) {
-    attempt.is_untranslated = !network_.ports().contains(interface) &&
-                              frame.source == conversation.request.source && frame.source.is_private() &&
-                              !frame.destination.is_private() &&
-                              network_.needs_route_back(*back.mac, frame.source, frame.destination);
-    return send({back, std::move(reply)}, conversation);
-  }
-  const std::vector<FirstHop> hops =
-      first_hops({interface, frame.destination}, frame.source, network_, attempt.probe->uses_gateways);
-  if (hops.empty()) {
-    attempt.reached = Reached::target;
-    return end_with(attempt, false,
-                    "the request arrived, but " + interface + " has no route back to " + frame.source.text());
-  }
-  // Unless the rows name its gateways, the host uses the one that the request came from.
-  const auto turn =
-      (static_cast<std::size_t>(attempt.source_port) * 31) + static_cast<std::size_t>(attempt.ttl);
-  send({hops.size() == 1 || hops.front().is_arbitrary ? hops[turn % hops.size()] : back, std::move(reply)},
-       conversation);
-}
-
-void Hosts::on_server_packet(const std::string& interface, const Port* port, const Frame& frame,
-                             Conversation& conversation) {
-  Attempt& attempt = *conversation.attempt;
-  const Probe& probe = *attempt.probe;
-  const Frame& request = conversation.request;
-  const bool is_at_source =
-      port == nullptr ? attempt.hop.source_mac == kOutsideMac : interface == attempt.hop.interface;
-  if (!is_at_source) {
-    if (port != nullptr && (port->is_remote || !has_address(*port, frame.destination)))
-      return end_with(
-          attempt, true,
-          "the reply was routed to " + interface + ", and kiln cannot know whether that host forwards it");
-    return end_with(attempt, false,
-                    "the request arrived at " + attempt.receiver + ", but the reply went to " + interface);
-  }
-  const bool may_be_from_ovn =
-      probe.exchange != Exchange::connection || (probe.to.port.empty() && !probe.via);
-  if (attempt.receiver.empty() && !may_be_from_ovn) return;
-  if (probe.is_unicast() &&
-      (frame.source != request.destination || frame.destination != request.source ||
-       frame.source_port != request.destination_port || frame.destination_port != request.source_port)) {
-    // After the handshake, the connection has got further than that.
-    if (frame.kind == FrameKind::reply) attempt.reached = Reached::wrong_address;
-    attempt.reason = fmt::format(
-        "the request was sent to {} port {}, but the {} came from {} port {}, so the source ignores it",
-        request.destination.text(), request.destination_port,
-        frame.kind == FrameKind::reply ? "reply" : "data", frame.source.text(), frame.source_port);
-    return;
-  }
-  if (exceeds_mtu(interface, frame.destination, frame.size, attempt))
-    return end_with(attempt, false,
-                    fmt::format("a reply of {} bytes exceeds the MTU of {}, and its sender is not told",
-                                frame.size, interface));
-  attempt.answer = frame.payload;
-  // Connection tracking and NAT treat the later packets of any flow differently from its first.
-  const bool is_tcp = frame.protocol == Protocol::tcp;
-  if (!is_tcp &&
-      (frame.kind != FrameKind::reply || attempt.receiver.empty() || probe.exchange != Exchange::connection))
-    return complete(attempt);
-  Frame next = request;
-  next.kind = frame.kind == FrameKind::reply ? FrameKind::data : FrameKind::acknowledgement;
-  next.size = is_tcp && frame.kind == FrameKind::reply ? probe.size : 0;
-  send({attempt.hop, std::move(next)}, conversation);
 }
 
 }  // namespace kiln::checks

@@ -41,6 +41,8 @@ struct Attempt : Sent {
   bool is_unresolved = false;       ///< a router asked a link for the request's own destination
   std::string other_receiver = {};  ///< with `is_elsewhere`
 
+  /// Gives the reason why it goes no further.
+  void end(bool as_undecided, std::string why);
   bool succeeded() const { return reached == Reached::source_again; }
   bool is_lost() const { return !succeeded() && !is_duplicate; }
 };
