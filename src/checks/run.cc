@@ -126,9 +126,8 @@ void explain_dns_exemption(const Testbed& testbed, const Forwarding& forwarding,
   if (!may_pass_as_dns_answer(probe) || outcome.verdict == Verdict::deny ||
       outcome.verdict == Verdict::unknown)
     return;
-  Probe ordinary = probe;
-  ordinary.header.source_port = kEphemeralPorts.first;
-  if (!std::ranges::all_of(forwarding.follow(ordinary), &Course::is_closed)) return;
+  if (!std::ranges::all_of(forwarding.follow(probe, Packets::without_dns_exemption), &Course::is_closed))
+    return;
   outcome.reason += (outcome.reason.empty() ? "" : "; ") + dns_exemption(testbed.version());
   if (outcome.path) outcome.path->decided_by.reset();
 }

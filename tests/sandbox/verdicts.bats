@@ -83,7 +83,7 @@ verdict_is() {
   verdict_is deny a/a1 c/c1 'tcp = 22'
   add 'switches.a.dhcp-options.classless_static_route = ["10.0.3.0/24", "10.0.1.2"]'
   verdict_is allow a/a1 c/c1 'tcp = 22'
-  verdict_is deny a/a1 b/b1 'tcp = 22' # these routes replace the default gateway
+  verdict_is partial a/a1 b/b1 'tcp = 22' # these routes replace the default gateway, but a guest can set it
 }
 
 # bats test_tags=each-release

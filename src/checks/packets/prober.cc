@@ -511,7 +511,13 @@ Result<Reached> Prober::replay(const Probe& probe, const Sent& sent, const Hosts
     KILN_TRY(testbed_.skip_dns_lookups(probe.exchange == Exchange::connection || !sent.receiver.empty()));
   for (const bool is_split : {false, true}) {
     KILN_TRY(testbed_.split_paths(is_split));
-    KILN_TRY(send_round({&attempt}, after_packet));
+    // After a move, each router on the path has to learn its next hop again.
+    for (bool is_learning = true; is_learning;) {
+      KILN_TRY(send_round({&attempt}, after_packet));
+      if (!attempt.is_lost() || testbed_.moves() == 0) break;
+      KILN_TRY(testbed_.settle());
+      KILN_TRY_ASSIGN(is_learning, testbed_.has_new_neighbours());
+    }
     KILN_TRY_ASSIGN(const bool is_too_long, testbed_.hit_recirculation_limit());
     if (!is_too_long) break;
   }

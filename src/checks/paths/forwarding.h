@@ -46,9 +46,10 @@ struct Ending {
 /// The packets that are followed.
 enum class Packets : std::uint8_t {
   of_probe,
-  of_other_protocol,  ///< the rules see a protocol that is not probed
-  with_any_header,    ///< see allow_any_header()
-  of_any_service,     ///< no rule drops them, and every translation and reroute may apply
+  without_dns_exemption,  ///< the rules see UDP from port 53 even where OVN skips them
+  of_other_protocol,      ///< the rules see a protocol that is not probed
+  with_any_header,        ///< see allow_any_header()
+  of_any_service,         ///< no rule drops them, and every translation and reroute may apply
 };
 
 /// All that may happen to a request that is sent through one first hop, and to its reply.

@@ -171,7 +171,8 @@ class Forwarding::Walk {
     const Rules& rules = forwarding_.rules();
     if (is_reply_ || state.is_dropped || packets_ == Packets::of_any_service ||
         !rules.pipelines_of(datapath).contains(pipeline) ||
-        (outport != nullptr && is_like_dns_answer(state) && has_dns_records(datapath, network_)))
+        (outport != nullptr && packets_ != Packets::without_dns_exemption && is_like_dns_answer(state) &&
+         has_dns_records(datapath, network_)))
       return;
     if (const Rule* const rule = rules.certain_drop(datapath, pipeline, packet_of(state, inport, outport))) {
       const Port* const port = outport == nullptr ? inport : outport;
