@@ -9,8 +9,8 @@ from generated.claims import start_test
 from generated.judge import judge_seeds
 from testbed import ROOT, Connection, Testbed
 
-# Between them, these have multipath routes, DHCP routes, shared addresses, translations, rules for TCP flags, and IPv6.
-QUICK_SEEDS = {"25.03": [14, 27, 29, 37], "23.03": [17, 32], "26.03": [36, 40]}
+# Between them, these have multipath routes, DHCP routes, shared addresses, translations, VLANs, rules for TCP flags, and IPv6.
+QUICK_SEEDS = {"25.03": [1, 37, 39, 53], "23.03": [25, 36], "26.03": [27, 56]}
 
 NETWORK = """
 cluster.name = "guarded"
@@ -60,7 +60,7 @@ policies.p = { priority = 100, match = "ip4.src == 10.0.1.12/31 && tcp", action 
         self.assertFalse(any(bed.attempt([elsewhere, to_backend], timeout=1.5)))
         checks = [{"from": "a/p1", "to": address, "tcp": 80} for address in addresses]
         results = start_test(configuration, checks, bed.release, bed.directory)()["checks"]
-        self.assertEqual([each["result"] for each in results], ["undecided"] * 3)
+        self.assertEqual([each["result"] for each in results], ["failed", "failed", "undecided"])
 
     def test_a_router_balances_only_on_its_gateway(self):
         configuration = tomllib.loads(NETWORK.split("checks = ")[0])

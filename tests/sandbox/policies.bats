@@ -21,12 +21,12 @@ setup() { own_directory; }
 }
 
 @test "on generated networks, the probes that kiln leaves out change no result" {
-  KILN=$KILN PYTHONPATH=$root/tests/guests PYTHONDONTWRITEBYTECODE=1 "$BATS_TEST_DIRNAME/reductions.py" 25.03 2 4
+  KILN=$KILN PYTHONPATH=$root/tests/guests PYTHONDONTWRITEBYTECODE=1 "$BATS_TEST_DIRNAME/reductions.py" 25.03 25 4
 }
 
 # bats test_tags=extended
 @test "the checks on the old network do not depend on who had a shared address in the comparison" {
-  KILN=$KILN PYTHONPATH=$root/tests/guests PYTHONDONTWRITEBYTECODE=1 "$BATS_TEST_DIRNAME/reductions.py" 23.03 11 1
+  KILN=$KILN PYTHONPATH=$root/tests/guests PYTHONDONTWRITEBYTECODE=1 "$BATS_TEST_DIRNAME/reductions.py" 23.03 9 1
 }
 
 @test "on generated networks, opposite claims, wildcards and comparisons agree with each other" {

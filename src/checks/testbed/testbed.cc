@@ -273,8 +273,8 @@ Result<> Testbed::forget_neighbours(const std::set<Ip>& addresses) {
   ovsdb::Transaction deletions;
   for (const Ip& ip : addresses)
     deletions.emplace_back(ovsdb::Delete{"MAC_Binding", {{"ip", "==", ip.text()}}});
-  KILN_TRY(southbound_->transact("OVN_Southbound", deletions, kDaemonTimeout));
-  KILN_TRY(settle());
+  KILN_TRY_ASSIGN(const auto results, southbound_->transact("OVN_Southbound", deletions, kDaemonTimeout));
+  if (std::ranges::any_of(results, &ovsdb::OperationResult::count)) KILN_TRY(settle());
   return forget_flows();
 }
 
