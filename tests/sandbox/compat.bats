@@ -42,12 +42,13 @@ addresses() {
   } | sort
 }
 
-# The rows are those of the earlier release. The current defaults only add options and ACLs to them.
+# The rows are those of the earlier release. The current defaults only add options, and ACLs with their sets.
 lacks_only_defaults() { # [ARGUMENT…]
   kiln plan --json "$@" | python3 -c 'import json, sys
 for change in json.load(sys.stdin)["changes"]:
     options = all(each["path"].startswith("options:") and each["from"] is None for each in change["attributes"])
-    acl = "/no-resolver." in change["resource"] or change["resource"].endswith(("/inbound.spoofed", "/ingress.router-replies"))
+    parts = ("/no-resolver.", "/inbound.spoofed", "/ingress.router-replies", "/dns-bypass.", "address-set/dns_bypass.")
+    acl = any(part in change["resource"] for part in parts)
     assert change["verb"] == "update" and options or change["verb"] == "create" and acl, change'
 }
 
@@ -126,7 +127,8 @@ provider_sample() { "$root/tests/compat/provider_sample.py" "$1" "$samples/exter
     run -0 kiln apply --sandbox "$plan"
     kiln plan --sandbox --json "$file" | python3 -c 'import json, sys
 for change in json.load(sys.stdin)["changes"]:
-    assert change["verb"] == "create" and change["resource"].endswith("/ingress.router-replies"), change'
+    parts = ("/ingress.router-replies", "/dns-bypass.", "address-set/dns_bypass.")
+    assert change["verb"] == "create" and any(part in change["resource"] for part in parts), change'
     kiln sandbox down
   done
 }

@@ -121,9 +121,9 @@ probes() { kiln test --json | jq '[.checks[].probes[]] | length'; }
   acl s out from-lport 100 'ip || arp' allow-related
   add 'switches.s.acls.late = { direction = "from-lport", priority = 100, match = "ip || arp", action = "allow-related", options.apply-after-lb = "true" }'
   acl s arp to-lport 90 arp allow
-  acl s first to-lport 100 'inport == @g1 && ip4' allow-related
-  acl s second to-lport 101 'inport == @g2 && outport == @g3 && ip4' allow-related
-  acl s third to-lport 102 'inport == @g3 && outport == @g1 && ip4' allow-related
+  acl s first to-lport 100 'inport == "s-p1" && ip4' allow-related
+  acl s second to-lport 101 'inport == "s-p2" && outport == @g3 && ip4' allow-related
+  acl s third to-lport 102 'inport == "s-p3" && outport == @g1 && ip4' allow-related
   run -0 kiln test --format=html
   shows '@g3</th><td>all</td><td><small>none</small></td>'
 }
@@ -216,7 +216,7 @@ probes() { kiln test --json | jq '[.checks[].probes[]] | length'; }
     'routers.q.ports.qp = { networks = ["172.16.0.2/24"], peer = "p/pq" }' \
     'checks = [{ from = "a/a1", to = "10.9.9.9", udp = 80, expect = "deny" }]'
   run -1 kiln test
-  shows "allowed by load balancer l"
+  shows "partly allowed: the first request came from 203.0.113.2"
 }
 
 # A VIP of router r with this backend, and a network that r does not reach.

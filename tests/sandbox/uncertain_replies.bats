@@ -18,7 +18,7 @@ forward='routers.r.forwards."203.0.113.2:8443" = "10.0.2.11:443"'
 through_floating_ip='checks = [{ from = "a/a1", to = "203.0.113.11", tcp = 443 }]'
 policy() { add "routers.r.policies.p = { priority = 100, match = '$1', action = '${2:-drop}' }"; }
 
-@test "a policy on the source of a reply to a VIP's address is undecided" {
+@test "a policy on the source of a reply to a VIP's address applies only off the gateway" {
   add "$floating" "$through_floating_ip"
   policy 'ip4.src == 10.0.2.11 && tcp'
   run -1 kiln test
@@ -26,8 +26,8 @@ policy() { add "routers.r.policies.p = { priority = 100, match = '$1', action = 
   commit
   add "$forward"
   run -1 kiln test --since HEAD
-  shows "depends on the target's node: policy r/p*203.0.113.11 on the gateway*10.0.2.11 on other nodes"
-  shows "[?] *a/a1* → 203.0.113.11: all tcp"
+  shows "it works with both ends on the gateway node*but not with*the target on another node*dropped by policy r/p"
+  shows "+ a/a1 → 203.0.113.11: all tcp, depending on the nodes of the ends"
   run -1 kiln test --format=html
   shows "<td>all udp<br>icmp<br>all tcp (undecided)</td>"
 }
@@ -59,13 +59,13 @@ policy() { add "routers.r.policies.p = { priority = 100, match = '$1', action = 
   run -0 kiln test
 }
 
-@test "a source route makes that reply undecided only if it is the longest match" {
+@test "a source route takes that reply off the gateway only if it is the longest match" {
   add "$floating" "$forward" "$through_floating_ip" \
     'routers.r.routes.s = { ip-prefix = "10.0.2.0/24", nexthop = "203.0.113.9", policy = "src-ip" }'
   run -0 kiln test
   sed -i 's|ip-prefix = "10.0.2.0/24"|ip-prefix = "10.0.2.0/28"|' "$file"
   run -1 kiln test
-  shows "depends on the target's node: route r/s"
+  shows "it works with both ends on the gateway node*but not with*the target on another node*the reply did not come back"
 }
 
 @test "a source that a backend's hairpin also has is undecided, whatever else is probed" {

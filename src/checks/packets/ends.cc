@@ -164,6 +164,7 @@ void Hosts::on_server_packet(const std::string& interface, const Port* port, con
        frame.source_port != request.destination_port || frame.destination_port != request.source_port)) {
     // After the handshake, the connection has got further than that.
     if (frame.kind == FrameKind::reply) attempt.reached = Reached::wrong_address;
+    if (frame.kind != FrameKind::reply && !attempt.doubt.empty()) return attempt.end(true, attempt.doubt);
     attempt.reason = fmt::format(
         "the request was sent to {} port {}, but the {} came from {} port {}, so the source ignores it",
         request.destination.text(), request.destination_port,

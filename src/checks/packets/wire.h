@@ -65,7 +65,11 @@ class Wire {
   void learn(const std::string& interface, Mac mac, std::size_t chassis) {
     macs_[{interface, mac}] = chassis;
   }
-  void forget_macs() { macs_.clear(); }
+  /// Drops what the cables have learned, and the frames that are on their way.
+  void forget_places() {
+    macs_.clear();
+    queued_.clear();
+  }
 
   /// Queues a frame. The next flush() sends it.
   void send(const std::string& interface, const Frame& frame) { send(interface, encode(frame)); }

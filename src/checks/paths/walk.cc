@@ -182,6 +182,15 @@ class Forwarding::Walk {
     }
   }
 
+  /// The ACLs for UDP from port 53 test the receiver's MAC address.
+  void filter_from(const Port& inport, const char* pipeline, const Next& next, State& state) {
+    for (const Port* const host :
+         is_like_dns_answer(state) ? hosts_for(inport.on, next) : std::vector<const Port*>())
+      receiver_macs_.push_back(host->address(next.ip).value_or(HostAddress{}).mac);
+    filter(inport.on, pipeline, &inport, nullptr, state);
+    receiver_macs_.clear();
+  }
+
   void enter(const FirstHop& hop, const State& state) {
     const Next next{hop.neighbour, hop.mac};
     if (hop.source_mac != kOutsideMac) return enter_switch(network_.ports().at(hop.interface), next, state);
@@ -230,12 +239,7 @@ class Forwarding::Walk {
       if (Ip::parse(group.text("vip")) == next.ip) note(&group, state);
     const std::size_t ended_before = ended_ways_;
     drop_if_disabled(inport, state);
-    // The ACLs for such datagrams test the receiver's MAC address.
-    for (const Port* const host :
-         is_like_dns_answer(state) ? hosts_for(on.uuid, next) : std::vector<const Port*>())
-      receiver_macs_.push_back(host->address(next.ip).value_or(HostAddress{}).mac);
-    filter(on.uuid, "from-lport", &inport, nullptr, state);
-    receiver_macs_.clear();
+    filter_from(inport, "from-lport", next, state);
     ++depth_;
     translate(on.uuid, state, [&](const Translation& translation, State translated) {
       if (!inport.address(translated.destination.ip) || inport.label.empty())
@@ -252,7 +256,7 @@ class Forwarding::Walk {
 
   void switch_frame(const Port& inport, const Next& next, State state) {
     const Switch& on = network_.switches().at(inport.on);
-    filter(inport.on, "from-lport after-lb", &inport, nullptr, state);
+    filter_from(inport, "from-lport after-lb", next, state);
     bool is_answered = false;
     for (const RouterLink& link : on.routers) {
       if (next.mac ? *next.mac != link.mac : !answers_for(link, next.ip, network_)) continue;

@@ -226,7 +226,6 @@ Result<std::string> Testbed::first_misplaced() {
 Result<> Testbed::forget_places() {
   ++moves_;
   seen_neighbours_.clear();
-  wire_.forget_macs();
   KILN_TRY(southbound_->transact(
       "OVN_Southbound", {ovsdb::Delete{"MAC_Binding", {}}, ovsdb::Delete{"FDB", {}}}, kDaemonTimeout));
   return call_switches("fdb/flush");
@@ -273,19 +272,20 @@ Result<> Testbed::plug(const std::set<std::string>& labels) {
     if (deadline->left() == Duration{0})
       return fail(ErrorCode::failed, "the sandbox's ovn-controller did not bind the port " + name);
   }
-  return connect_wire();
+  return connect_wire(has_moved);
 }
 
-Result<> Testbed::connect_wire() {
+Result<> Testbed::connect_wire(bool has_moved) {
   for (const auto& chassis : running_chassis_) {
     KILN_TRY(chassis->connect_to(wire_));
     for (const auto& other : running_chassis_)
       if (other != chassis) KILN_TRY(sandbox::add_neighbour(chassis->vswitchd(), other->number()));
   }
+  // What the chassis have sent meanwhile may be from an earlier placement, and must teach no switch.
+  KILN_TRY(wire_.drain([](const std::string&, const Frame&) { return false; }));
+  if (has_moved) wire_.forget_places();
   announce_gateways();
-  KILN_TRY(forget_flows());
-  // What the chassis have sent meanwhile may be from an earlier placement.
-  return wire_.drain([](const std::string&, const Frame&) { return false; });
+  return forget_flows();
 }
 
 }  // namespace kiln::checks

@@ -142,7 +142,7 @@ class Testbed {
   Result<> move_gateways();
   Result<> forget_places();
   void announce_gateways();
-  Result<> connect_wire();
+  Result<> connect_wire(bool has_moved);
   Result<std::string> first_misplaced();
   Result<> wait_for_northd();
   Result<> wait_for_vswitchd();

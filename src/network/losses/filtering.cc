@@ -11,6 +11,7 @@
 #include "network/filters.h"
 #include "network/losses/comparison.h"
 #include "network/ports.h"
+#include "network/recipes/security_acls.h"
 
 // What a rule admits is no loss. That nothing filters a port any more is one.
 
@@ -49,8 +50,9 @@ class PortFilters {
     if (!acls.empty() && drops_by_default(model_)) return {Share::all, nullptr};
     std::pair<Share, const Row*> most{Share::none, nullptr};
     for (const Row* acl : acls) {
+      // The drop for port 53 only repeats the ingress rules of the receivers.
       if (!drops(*acl) || (acl->text("direction") == "to-lport") != is_inbound ||
-          unparsable_.contains(acl->uuid))
+          unparsable_.contains(acl->uuid) || is_against_dns_bypass(acl->marked_key()))
         continue;
       const auto [known, is_new] = matches_.try_emplace(acl);
       if (is_new) known->second = match::parse(acl->text("match")).expression;
