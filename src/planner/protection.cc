@@ -35,9 +35,11 @@ void add_words(const std::string& text, Words& words) {
   match::Lexer lexer(text);
   for (match::Token token = lexer.next();
        token.kind != match::Token::Kind::end && token.kind != match::Token::Kind::invalid;
-       token = lexer.next())
+       token = lexer.next()) {
     if (const std::string& name = token.constant.name; !name.empty())
       words.insert({name, match::group_set_named(name).value_or(match::GroupSet{name}).group});
+    if (token.constant.kind == match::Constant::Kind::mac) words.insert(mac_text(token.constant.number()));
+  }
 }
 
 Words words_in(const std::optional<AttributeValue>& value) {
@@ -109,6 +111,9 @@ class Protection {
       }
     }
     for (const Ip& ip : network::ips_of(port)) words_.emplace(ip.text(), why);
+    if (port.kind == &catalog::logical_switch_port())
+      for (const network::PortAddress& address : network::addresses_of(port))
+        if (address.mac) words_.emplace(mac_text(*address.mac), why);
   }
 
   /// Adds a row, and all that it holds or refers to.

@@ -305,7 +305,8 @@ keeps_all() {
     rows | diff before -
   done
   edit '/ports.b1/d; /\.o =/d; s/tcp = 22/tcp = 23/'
-  [ "$(kiln plan --json | jq -r '.changes[] | select(.verb == "defer").resource')" = logical-switch-port/b/b1 ]
+  [ "$(kiln plan --json | jq -r '.changes[] | select(.verb == "defer").resource' | sort | xargs)" = \
+    "address-set/dns_bypass.b logical-switch-port/b/b1 switch-acl/b/dns-bypass.drop" ]
 }
 
 @test "a protected switch keeps its gateway, DHCP, names and groups" {

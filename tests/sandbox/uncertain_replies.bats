@@ -29,7 +29,7 @@ policy() { add "routers.r.policies.p = { priority = 100, match = '$1', action = 
   shows "it works with both ends on the gateway node*but not with*the target on another node*dropped by policy r/p"
   shows "+ a/a1 → 203.0.113.11: all tcp, depending on the nodes of the ends"
   run -1 kiln test --format=html
-  shows "<td>all udp<br>icmp<br>all tcp (undecided)</td>"
+  shows "<td>all udp<br>icmp<br>all tcp (some)</td>"
 }
 
 @test "a policy that treats both forms of that reply alike is decided" {
