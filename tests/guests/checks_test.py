@@ -10,7 +10,7 @@ from generated.judge import judge_seeds
 from testbed import ROOT, Connection, Testbed
 
 # Between them, these have multipath routes, DHCP routes, shared addresses, translations, VLANs, rules for TCP flags, and IPv6.
-QUICK_SEEDS = {"25.03": [1, 37, 39, 77], "23.03": [25, 36], "26.03": [27, 56]}
+QUICK_SEEDS = {"25.03": [1, 37, 45, 77], "23.03": [25, 36], "26.03": [27, 56]}
 
 NETWORK = """
 cluster.name = "guarded"

@@ -10,6 +10,7 @@
 
 #include "checks/packets/setup_messages.h"
 #include "checks/paths/dns_responder.h"
+#include "checks/paths/uncertain_replies.h"
 #include "checks/probes/limits.h"
 #include "checks/testbed/adapt.h"
 #include "network/host_settings.h"

@@ -6,6 +6,7 @@
 #include <deque>
 
 #include "catalog/catalog.h"
+#include "network/ports.h"
 #include "ovsdb/deadline.h"
 
 namespace kiln::checks {

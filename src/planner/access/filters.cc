@@ -16,6 +16,7 @@
 #include "model/finding.h"
 #include "model/row.h"
 #include "model/state.h"
+#include "network/recipes/security_acls.h"
 #include "network/row.h"
 #include "planner/access/parts.h"
 #include "planner/access/rule_text.h"
@@ -238,7 +239,9 @@ void add_address_set_access(AccessReview& review) {
   std::optional<SetUses> uses;
   for (const Change& set : review.changes_of(kind.name)) {
     const auto entries = std::ranges::find(set.attributes, "addresses", &AttributeChange::path);
-    if (set.verb == Verb::remove || entries == set.attributes.end()) continue;
+    if (set.verb == Verb::remove || entries == set.attributes.end() ||
+        network::is_against_dns_bypass(set.id.name))
+      continue;
     if (!uses) uses = uses_of_sets(review);
     const auto known = uses->find(set.id.name);
     const bool is_new = set.verb == Verb::create;
