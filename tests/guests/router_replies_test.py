@@ -135,6 +135,16 @@ class Groups(unittest.TestCase):
                     self.assertRegex(output, "From (10.0.1.1|fd00:1::1) .*exceeded")
 
     def test_a_group_admits_no_such_packet_from_a_host(self):
+        self.send_forged_packets()
+
+    def test_nor_does_it_if_ovn_has_no_drop_for_invalid_packets(self):
+        self.bed.nbctl("set", "NB_Global", ".", "options:use_ct_inv_match=false")
+        self.addCleanup(self.bed.settle)
+        self.addCleanup(self.bed.nbctl, "remove", "NB_Global", ".", "options", "use_ct_inv_match")
+        self.bed.settle()
+        self.send_forged_packets()
+
+    def send_forged_packets(self):
         forger = self.hosts["a/open"]
         link = self.enterContext(forger.socket(socket.AF_PACKET, socket.SOCK_RAW))
         for victim in (self.hosts["a/web1"], self.hosts["a/web2"]):

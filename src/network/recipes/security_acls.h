@@ -33,12 +33,11 @@ std::string dhcp_requests(std::set<std::string> servers);
 std::string dhcp_replies(const std::string& ip4_condition);
 /// The echo replies and ICMP errors of OVN's routers. The kernel datapath cannot write an ICMP type, so
 /// ovs-vswitchd does, and then loses the result of the next connection tracking: such a packet looks new or
-/// untracked. On a stateful switch, no host can send one, because it would be a reply, related or invalid.
-/// Multicast skips connection tracking, and a later fragment has type 0. The match avoids `ct.inv`, which
-/// some network cards cannot offload.
+/// untracked. On a stateful switch, no host can send one, because it would be a reply, related or invalid,
+/// and OVN applies no ACL that allows to those. Multicast skips connection tracking, and a later fragment
+/// has type 0. ovn-controller expands the match again for each port that it binds, so each term costs time.
 inline constexpr std::string_view kRouterReplies =
-    "!eth.mcast && !ip.later_frag && (!ct.trk || ct.new || ct.est) && "
-    "(icmp4.type == {0, 3, 11} || icmp6.type == {1, 2, 3, 129})";
+    "!eth.mcast && (icmp6.type == {1, 2, 3, 129} || (!ip.later_frag && icmp4.type == {0, 3, 11}))";
 /// The name of a security group's ACL with that match, after "ingress.".
 inline constexpr const char* kRouterRepliesRole = "router-replies";
 /// What the keys have in common of the rows that apply the groups to UDP from port 53 to port 53: the ACLs of
