@@ -31,6 +31,8 @@ class Startup {
       for (const char* const name : {"RUNDIR", "LOGDIR", "DBDIR", "SYSCONFDIR"})
         variables_[prefix + name] = sandbox.directory;
     variables_["OVS_SYSLOG_METHOD"] = "null";
+    // ovn-controller allocates and frees many small blocks for each match, and glibc caches only seven.
+    variables_["GLIBC_TUNABLES"] = "glibc.malloc.tcache_count=4096";
   }
 
   Result<> run() {
