@@ -123,10 +123,8 @@ void add_results(std::span<Examination> results, const Forwarding& forwarding, C
 
 void explain_dns_exemption(const Testbed& testbed, const Forwarding& forwarding, ProbeResult& result) {
   auto& [probe, outcome] = result;
-  if (!may_pass_as_dns_answer(probe) || outcome.verdict == Verdict::deny ||
-      outcome.verdict == Verdict::unknown)
-    return;
-  if (!std::ranges::all_of(forwarding.follow(probe, Packets::without_dns_exemption), &Course::is_closed))
+  if (outcome.verdict == Verdict::deny || outcome.verdict == Verdict::unknown ||
+      !needs_dns_exemption(probe, forwarding))
     return;
   outcome.reason += (outcome.reason.empty() ? "" : "; ") + dns_exemption(testbed.version());
   if (outcome.path) outcome.path->decided_by.reset();

@@ -51,6 +51,11 @@ Mode Desired::mode() const {
   return nodes.empty() && dead.empty() ? Mode::offline : Mode::hosts;
 }
 
+bool Desired::has_one_chassis() const {
+  return mode() == Mode::hosts && firewall.chassis.empty() &&
+         std::ranges::count_if(nodes, [](const auto& node) { return node.second.stays_chassis(); }) == 1;
+}
+
 const RemoteSpec& Desired::remote(Database database) const {
   return database == Database::northbound ? northbound : southbound;
 }

@@ -326,6 +326,7 @@ struct NodeSpec {
   std::string integration_datapath() const;
   /// It is to have what the file says; else all of kiln's leaves it.
   bool stays() const { return state == "present" || drained(); }
+  bool stays_chassis() const { return stays() && (auto_services || has("chassis")); }
   /// It leads no database, and its ovn-northd and ovn-controller do not run, not even after a reboot.
   bool drained() const { return state == "maintenance"; }
   /// Tunnel endpoints, sorted: one, or those of `encap.ips`.
@@ -493,6 +494,8 @@ struct Desired {
   bool has_external_databases() const { return mode() != Mode::hosts && mode() != Mode::offline; }
   /// True if kiln reaches the databases through remotes, and not through its nodes.
   bool connects_directly() const { return mode() == Mode::northbound || mode() == Mode::sandbox; }
+  /// True if the configuration names all chassis, and there is only one.
+  bool has_one_chassis() const;
   const RemoteSpec& remote(Database database) const;
   KeyScope key_scope() const { return connects_directly() ? KeyScope(cluster.name) : KeyScope(); }
 

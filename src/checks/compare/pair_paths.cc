@@ -41,13 +41,9 @@ bool PairPath::has_dns_bypass() const {
   if (!has_dns_responder()) return false;
   Probe probe{probe_.from, probe_.to, {Protocol::udp, kDnsPort}, probe_.via};
   if (probe.via) probe.via->port = kDnsPort;
-  const auto is_closed = [&] {
-    return std::ranges::all_of(analysis_->forwarding.follow(probe), &Course::is_closed);
-  };
   probe.header.source_port = kDnsPort;
-  if (is_closed()) return false;
-  probe.header.source_port = kEphemeralPorts.first;
-  return is_closed();
+  return !std::ranges::all_of(analysis_->forwarding.follow(probe), &Course::is_closed) &&
+         needs_dns_exemption(probe, analysis_->forwarding);
 }
 
 bool PairPath::may_match(const Rule& rule) const {

@@ -39,7 +39,7 @@ class PairPath {
   bool may_arrive(std::size_t first_hop) const;
   /// True if a request that may arrive passes a switch with DNS records and `to-lport` ACLs.
   bool has_dns_responder() const;
-  /// True if a datagram from and to the port of DNS may arrive, although the rows drop other ones to it.
+  /// True if a datagram from and to the port of DNS may arrive, although the rules drop it.
   bool has_dns_bypass() const;
   /// False only if the rule matches no request, reply or ARP of any protocol on it.
   bool may_match(const Rule& rule) const;

@@ -21,6 +21,11 @@ bool may_pass_as_dns_answer(const Probe& probe) {
   return probe.service.protocol == Protocol::udp && probe.header.source_port == kDnsPort;
 }
 
+bool needs_dns_exemption(const Probe& probe, const Forwarding& forwarding) {
+  return may_pass_as_dns_answer(probe) &&
+         std::ranges::all_of(forwarding.follow(probe, Packets::without_dns_exemption), &Course::is_closed);
+}
+
 std::size_t most_dns_lookups(const Probe& probe, const FirstHop& hop, const Forwarding& forwarding) {
   if (probe.service.protocol != Protocol::udp || !probe.is_unicast()) return 0;
   Course course = forwarding.follow(probe, hop, Packets::of_probe);

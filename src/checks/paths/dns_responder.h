@@ -20,6 +20,9 @@ bool has_dns_records(const Uuid& datapath, const Network& network);
 /// True if the request may arrive although a rule drops it.
 bool may_pass_as_dns_answer(const Probe& probe);
 
+/// True if OVN may take the request for an answer, and the rules would otherwise drop it on every way.
+bool needs_dns_exemption(const Probe& probe, const Forwarding& forwarding);
+
 /// How often the request or the reply of a probe may go to ovn-controller for a lookup. Each switch with DNS
 /// records does its own, also for a datagram that comes from a router.
 std::size_t most_dns_lookups(const Probe& probe, const FirstHop& hop, const Forwarding& forwarding);

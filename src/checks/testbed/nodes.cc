@@ -58,7 +58,7 @@ Chassis::Chassis(const Desired& configuration, std::set<std::string> down, const
 
 void Chassis::add_node(const NodeSpec& spec) {
   Node& node = nodes_[spec.name];
-  if (!spec.stays() || !(spec.auto_services || spec.has("chassis"))) return;
+  if (!spec.stays_chassis()) return;
   node.is_running = !spec.drained();
   datapaths_.insert(spec.integration_datapath());
   if (const auto macs = spec.controller_options.find("ovn-chassis-mac-mappings");

@@ -27,10 +27,6 @@ bool offers_encap(const NodeSpec& node, std::string_view type) {
   return std::ranges::find(node.encap.types, type) != node.encap.types.end();
 }
 
-bool is_registered_chassis(const NodeSpec& node) {
-  return node.stays() && (node.auto_services || node.has("chassis"));
-}
-
 bool names_release_before(const Desired& desired, std::string_view release) {
   return !desired.packages.ovn.empty() && version_numbers(desired.packages.ovn) < version_numbers(release);
 }
@@ -82,7 +78,7 @@ void check_vxlan_limits(const Desired& desired, const NodeSpec& cause, Diags& di
 
 void check_vxlan(const Desired& desired, Diags& diags) {
   std::vector<const NodeSpec*> chassis = desired.nodes_in_file_order();
-  std::erase_if(chassis, [](const NodeSpec* node) { return !is_registered_chassis(*node); });
+  std::erase_if(chassis, [](const NodeSpec* node) { return !node->stays_chassis(); });
   const auto cause =
       std::ranges::find_if(chassis, [](const NodeSpec* node) { return offers_encap(*node, "vxlan"); });
   if (cause == chassis.end()) return;
@@ -109,7 +105,7 @@ void check_vxlan(const Desired& desired, Diags& diags) {
 void check_default_endpoints(const Desired& desired, Diags& diags) {
   if (!names_release_before(desired, "24.09")) return;
   for (const auto& [name, node] : desired.nodes) {
-    if (!is_registered_chassis(node) || node.encap.ip.empty() || node.encap.ips.size() < 2) continue;
+    if (!node.stays_chassis() || node.encap.ip.empty() || node.encap.ips.size() < 2) continue;
     Diag& diag = diags.error(
         "encap-default-unsupported", node.places.at("encap.ip"),
         fmt::format("node `{}` sets `encap.ip` to choose the default among `encap.ips`; this needs OVN "

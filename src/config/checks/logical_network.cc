@@ -19,7 +19,7 @@ network::Environment nodes_as_chassis(const Desired& desired) {
     environment.chassis[name] = {.address = node.address,
                                  .physnets = std::move(physnets),
                                  .is_excused = !node.stays(),
-                                 .exists = node.stays() && (node.auto_services || node.has("chassis")),
+                                 .exists = node.stays_chassis(),
                                  .has_only_vxlan = std::ranges::count(node.encap.types, "geneve") == 0,
                                  .is_userspace = node.integration_datapath() == "netdev"};
   }

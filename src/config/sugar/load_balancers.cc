@@ -269,9 +269,7 @@ void expand_load_balancers(Expansion& to, const MonitorAddresses& monitors) {
 
 void spare_routed_vlans(Expansion& to) {
   const Desired& desired = to.desired();
-  const bool has_one_node =
-      desired.mode() == Mode::hosts && desired.nodes.size() == 1 && desired.firewall.chassis.empty();
-  if (has_one_node || desired.rows_of(catalog::load_balancer_group()).empty()) return;
+  if (desired.has_one_chassis() || desired.rows_of(catalog::load_balancer_group()).empty()) return;
   to.next_step();
   std::vector<std::string> labels;
   for (const auto& [on, router] : switches_that_track_one_way(to.model()))

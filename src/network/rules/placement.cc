@@ -37,17 +37,12 @@ class NodeDependence {
  public:
   explicit NodeDependence(Report& report) : report_(report), model_(report.model) {
     if (report.environment != nullptr)
-      for (const auto& [name, chassis] : report.environment->chassis) {
-        nodes_ += chassis.exists ? 1 : 0;
+      for (const auto& [name, chassis] : report.environment->chassis)
         has_vxlan_ = has_vxlan_ || (chassis.exists && chassis.has_only_vxlan);
-      }
   }
 
   void check() {
-    const Desired* const desired = model_.desired();
-    if (nodes_ == 1 && desired != nullptr && desired->mode() == Mode::hosts &&
-        desired->firewall.chassis.empty())
-      return;
+    if (model_.desired() != nullptr && model_.desired()->has_one_chassis()) return;
     const auto acls = acls_by_switch(model_);
     const bool has_jumbo_underlay =
         std::ranges::any_of(model_.all(catalog::logical_switch()), [&](const Row& on) {
@@ -203,7 +198,6 @@ class NodeDependence {
 
   Report& report_;
   const Model& model_;
-  int nodes_ = 0;
   bool has_vxlan_ = false;
   std::map<const Row*, std::optional<Acl>> acls_;
   std::set<const Row*> warned_;
