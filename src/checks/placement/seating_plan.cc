@@ -1,6 +1,7 @@
 #include "checks/placement/seating_plan.h"
 
 #include <algorithm>
+#include <numeric>
 
 namespace kiln::checks {
 
@@ -17,8 +18,13 @@ std::optional<int> SeatingPlan::cost_of(const std::string& name, std::size_t cha
 std::optional<std::vector<std::size_t>> SeatingPlan::add_on(const std::vector<Need>& needs,
                                                             const std::vector<std::size_t>& chassis) {
   Seats taken;
-  std::vector<std::size_t> chosen;
-  for (const Need& need : needs) {
+  std::vector<std::size_t> chosen(needs.size());
+  // A need with many names must not take the only name of another.
+  std::vector<std::size_t> order(needs.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::stable_sort(order, {}, [&](std::size_t at) { return needs[at].names.size(); });
+  for (const std::size_t position : order) {
+    const Need& need = needs[position];
     std::optional<std::pair<int, std::size_t>> best;
     for (std::size_t at = 0; at < need.names.size(); ++at)
       if (const std::optional<int> cost = cost_of(need.names[at], chassis[need.node], need);
@@ -26,7 +32,7 @@ std::optional<std::vector<std::size_t>> SeatingPlan::add_on(const std::vector<Ne
         best = {*cost, at};
     if (!best) return std::nullopt;
     taken[need.names[best->second]] = chassis[need.node];
-    chosen.push_back(best->second);
+    chosen[position] = best->second;
   }
   seats_.merge(taken);
   return chosen;

@@ -40,6 +40,11 @@ TEST(SeatingPlan, OnePortIsNotBothEnds) {
   EXPECT_EQ(SeatingPlan(current, true).add({{{"a", "b"}, 0}, {{"a", "b"}, 0}}, one_node()), (Chosen{0, 1}));
 }
 
+TEST(SeatingPlan, AStandInLeavesAPortToTheNeedThatHasNoOther) {
+  const Seats current{{"a", 1}, {"b", 0}};
+  EXPECT_EQ(SeatingPlan(current, true).add({{{"a", "b"}, 0}, {{"b"}, 0}}, {{0}}), (Chosen{0, 0}));
+}
+
 TEST(SeatingPlan, AGatewayStaysWhereItIs) {
   const Seats current{{"a", 1}, {"gateway", 1}};
   SeatingPlan plan(current, true);
