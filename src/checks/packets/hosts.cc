@@ -283,9 +283,11 @@ void Hosts::transmit(const Packet& packet, Conversation& conversation) {
   };
   if (!testbed_.wire().has(hop.interface))
     return attempt.end(false, hop.interface + " is not connected to any chassis that is up");
-  if (const RouterLink* const gateway =
-          hop.source_mac == kOutsideMac && !hop.mac ? forwarding_.only_router_to(hop.neighbour) : nullptr;
-      gateway != nullptr && gateway->port.on == hop.on &&
+  const RouterLink* gateway = nullptr;
+  if (hop.source_mac == kOutsideMac && !frame.source.is_link_local())
+    gateway = hop.mac ? forwarding_.only_router_on(hop.on, frame.source)
+                      : forwarding_.only_router_to(hop.neighbour);
+  if (gateway != nullptr && gateway->port.on == hop.on &&
       std::ranges::none_of(gateway->networks, [&](const Prefix& own) { return own.contains(frame.source); }))
     attempt.doubt = fmt::format(
         "it works only if a physical router is on the network of switch {}; to route it through OVN, list "

@@ -190,6 +190,13 @@ const RouterLink* Forwarding::only_router_to(const Ip& address) const {
   return nullptr;
 }
 
+const RouterLink* Forwarding::only_router_on(const Uuid& on, const Ip& like) const {
+  for (const Port* const guest : network().switches().at(on).hosts)
+    for (const HostAddress& address : guest->addresses)
+      if (address.ip.v6 == like.v6 && address.routes) return only_router_to(address.ip);
+  return nullptr;
+}
+
 const std::vector<FirstHop>& Forwarding::hops_of_physical_router(const Ip& destination) const {
   const auto [known, is_new] = physical_routes_.try_emplace(destination);
   std::vector<FirstHop>& hops = known->second;
@@ -197,7 +204,8 @@ const std::vector<FirstHop>& Forwarding::hops_of_physical_router(const Ip& desti
   const auto add_uplinks = [&](const auto& may_route) {
     for (const auto& [uuid, each] : network().physical_switches())
       for (const RouterLink& link : each->routers)
-        if (may_route(uuid, link) && exposes(each->localnets.front(), link, destination))
+        if (may_route(uuid, link) && only_router_on(uuid, destination) == nullptr &&
+            exposes(each->localnets.front(), link, destination))
           hops.push_back(hop_from_outside(each->localnets.front(), destination, &link));
   };
   if (const RouterLink* const gateway = only_router_to(destination))

@@ -110,6 +110,8 @@ class Forwarding {
   /// The router of OVN that is the gateway of this guest of a physical network. Null if it has another, or if
   /// a route shows a physical router on that network.
   const RouterLink* only_router_to(const Ip& address) const;
+  /// The same for the guests of a switch, in the IP version of `like`.
+  const RouterLink* only_router_on(const Uuid& on, const Ip& like) const;
   /// How the physical routers deliver a packet for an address in OVN: that of a port on a physical network,
   /// a public one of a NAT rule or a VIP, or one in a network that a router neither translates nor filters.
   const std::vector<FirstHop>& hops_of_physical_router(const Ip& destination) const;
