@@ -24,9 +24,6 @@
 namespace kiln::checks {
 namespace {
 
-constexpr const char* kUntranslated =
-    "the request left OVN with a private source address, so a reply needs SNAT or a route outside of OVN";
-
 void note_one_way_traffic(CheckResult& check) {
   const auto is_one_way = [](const ProbeResult& result) {
     return result.outcome.verdict == Verdict::deny && result.outcome.reached >= Reached::target;
@@ -103,7 +100,7 @@ void add_results(std::span<Examination> results, const Forwarding& forwarding, C
   for (Examination& result : results) check.probes.push_back({result.probe, std::move(result.outcome)});
   judge_setup(check.probes, forwarding, check.notes);
   for (std::size_t at = 0; at < results.size(); ++at) {
-    judge_untranslated(check.traffic, check.probes[at].outcome);
+    judge_proviso(check.traffic, check.probes[at].outcome);
     if (!check.is_expected(check.probes[at])) continue;
     add_once(check.problems, std::move(results[at].problem));
     std::ranges::move(results[at].variants, std::back_inserter(check.probes));
@@ -130,9 +127,9 @@ void explain_dns_exemption(const Testbed& testbed, const Forwarding& forwarding,
   if (outcome.path) outcome.path->decided_by.reset();
 }
 
-void judge_untranslated(const TrafficSpec& traffic, Outcome& outcome) {
-  if (!outcome.untranslated || outcome.verdict != Verdict::allow) return;
-  outcome.reason = kUntranslated;
+void judge_proviso(const TrafficSpec& traffic, Outcome& outcome) {
+  if (outcome.proviso == nullptr || outcome.verdict != Verdict::allow) return;
+  outcome.reason = outcome.proviso->reason;
   if (traffic.expects_allow()) outcome.verdict = Verdict::unknown;
 }
 

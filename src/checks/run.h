@@ -63,8 +63,8 @@ Result<std::vector<std::string>> changed_results(const std::vector<CheckSpec>& c
 
 /// Names the cause and the cure if a datagram has passed only because it is from port 53.
 void explain_dns_exemption(const Testbed& testbed, const Forwarding& forwarding, ProbeResult& result);
-/// For a check that expects `allow`, the simulated outside host must not stand in for missing SNAT.
-void judge_untranslated(const TrafficSpec& traffic, Outcome& outcome);
+/// A result with a proviso is undecided for a check that expects `allow`.
+void judge_proviso(const TrafficSpec& traffic, Outcome& outcome);
 
 /// "dropped by ACL db/deny-all (kiln.toml:31): drop, to-lport, priority 1000: …", or "" without a path.
 std::string cause_text(const Outcome& outcome);

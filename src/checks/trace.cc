@@ -46,7 +46,7 @@ Result<Trace> trace(const std::string& from, const std::string& to, const Servic
   Trace result;
   for (std::size_t at = 0; at < probes.size(); ++at) {
     Outcome& outcome = outcomes[at];
-    judge_untranslated({}, outcome);
+    judge_proviso({}, outcome);
     // Nobody expects a connection to work between link-local addresses, or through every translation.
     if (at > 0 && (outcome.verdict == result.outcome.verdict ||
                    (at >= expected_to_work && outcome.verdict == Verdict::deny)))

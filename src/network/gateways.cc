@@ -40,6 +40,12 @@ bool is_gateway_port(const Model& model, const Row& port) {
   return has_chassis_group(port) || !model.children(port, catalog::gateway_chassis()).empty();
 }
 
+const Row* bound_peer_of(const Model& model, const Row& port) {
+  const Row* const peer = model.named(*port.kind, port.text("peer"));
+  const auto is_bound = [](const Row& end) { return !end.parent->option("chassis").empty(); };
+  return peer != nullptr && !is_bound(port) && is_bound(*peer) ? peer->parent : nullptr;
+}
+
 std::vector<Gateway> gateways_of(const Model& model, const Row& router) {
   if (const std::string& chassis = router.option("chassis"); !chassis.empty())
     return {{&router, nullptr, {{chassis, 0, &router}}}};

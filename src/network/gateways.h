@@ -42,6 +42,8 @@ struct Gateway {
 };
 
 std::vector<Gateway> gateways_of(const Model& model, const Row& router);
+/// The router with `options.chassis` that this port of a distributed router peers with, or null.
+const Row* bound_peer_of(const Model& model, const Row& port);
 /// The members of an HA chassis group, or the `gateway_chassis` of a router port, the preferred one first.
 std::vector<Candidate> members_of(const Model& model, const Row& holder);
 bool has_chassis_group(const Row& port);

@@ -145,6 +145,16 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   shows "2 of 2 probes*it works only if a physical router is on the network of switch v*inbound"
 }
 
+@test "a routed VLAN is no way in from the outside, because no physical router is on it" {
+  add "${uplink/sandbox/n1}" 'switches.v = { physnet = "public", vlan = 110, subnet = "198.19.0.0/24", mtu = 1400, router = "q", ports.v1 = {} }' \
+    'routers.q.peers = ["r"]' 'switches.w = { physnet = "public", vlan = 20, subnet = "198.18.20.0/24", gateway = "198.18.20.254", ports.w1 = {} }'
+  add 'checks = [{ from = "198.51.100.7", to = "a/a1", icmp = true }, { from = "w/w1", to = "a/a1", icmp = true },' \
+    '  { from = "v/v1", to = "a/a1", icmp = true }]'
+  run -1 kiln test --json-into result.json
+  [ "$(jq -c '[.checks[].passed]' result.json)" = "[false,false,true]" ]
+  shows "it works only if a physical router is on the network of switch v"
+}
+
 @test "a stateless reply passes only within one node" {
   acl a request from-lport 1 'tcp.dst == 22' allow-stateless
   acl a reply to-lport 2 'tcp.src == 22' allow-stateless
@@ -205,6 +215,21 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   (($(jq .chassis result.json) >= 3))
   run -0 kiln test --down n1
   run -1 kiln test --down n2
+}
+
+@test "a peering with a router that is bound to another node is undecided, although the sandbox forwards through it" {
+  add 'routers.bound = { peers = ["r"], options.chassis = "n1" }' \
+    'switches.c = { subnet = "10.0.3.0/24", router = "bound", ports.c1.options.requested-chassis = "n1" }'
+  cp "$file" plain
+  check a/a1 c/c1 allow
+  run -1 kiln test
+  shows "undecided: it passes a peering with a router that ?options.chassis? binds to one node"
+  add 'switches.a.ports.a1.options.requested-chassis = "n1"'
+  run -0 kiln test
+  cp plain "$file"
+  check a/a1 c/c1 deny
+  run -1 kiln test
+  [[ $output != *undecided* ]]
 }
 
 @test "a comparison does not call a connection closed that stays open between nodes" {

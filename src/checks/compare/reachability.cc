@@ -63,8 +63,8 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
     return with(Access::some, "depending on the nodes of the ends");
   }
   if (outcome.verdict == Verdict::partial) return with(Access::some, "for some backends or paths");
-  if (outcome.verdict == Verdict::allow && outcome.untranslated)
-    return with(Access::some, "without SNAT, the reply needs a route outside of OVN");
+  if (outcome.verdict == Verdict::allow && outcome.proviso != nullptr)
+    return with(Access::some, outcome.proviso->in_short);
   for (const auto& [probe, varied] : result.variants) {
     if (varied.verdict == outcome.verdict || varied.verdict == Verdict::unknown) continue;
     const auto fields = probe.header.unusual(probe.service.protocol);
@@ -112,7 +112,7 @@ class Evaluation {
 
   /// Sets the access of the cells in one version.
   Result<Findings> examine(ComparisonPlan::Version& version, Testbed& testbed,
-                           Access Versions<Access>::* access) {
+                           Access Versions<Access>::*access) {
     const bool is_old = access == &Versions<Access>::before;
     Examiner examiner(testbed, version.analysis, plan_.distinctions());
     KILN_TRY_ASSIGN(const auto results, version.sampler.run(examiner));

@@ -92,7 +92,7 @@ std::vector<std::vector<Claim>> assignments_of(const Probe& probe, std::set<std:
 
 Outcome outcome_of(const Attempt& attempt, Verdict verdict) {
   const Sent& sent = attempt;
-  return {sent, verdict, attempt.reason, attempt.is_untranslated, attempt.answer};
+  return {sent, verdict, attempt.reason, attempt.is_untranslated ? &kUntranslated : nullptr, attempt.answer};
 }
 
 }  // namespace

@@ -15,7 +15,14 @@ namespace {
 constexpr std::size_t kMostStandIns = 8;
 
 auto summary_of(const Outcome& outcome) {
-  return std::tuple(outcome.verdict, outcome.reached >= Reached::target, outcome.untranslated);
+  return std::tuple(outcome.verdict, outcome.reached >= Reached::target, outcome.proviso);
+}
+
+void doubt_bound_peer(const Placements::Entry& entry, Outcome& outcome) {
+  const auto has_other_node = [](const Layout& layout) { return layout.nodes.size() > 1; };
+  if (!entry.first.has_bound_peer || std::ranges::none_of(entry.second, has_other_node)) return;
+  if (outcome.verdict == Verdict::allow) outcome.proviso = &kBoundPeer;
+  if (outcome.verdict == Verdict::unknown) outcome.reason += fmt::format("; {}", kBoundPeer.reason);
 }
 
 std::vector<std::string> labels_of(const std::vector<End>& ends) {
@@ -168,7 +175,7 @@ Outcome Everywhere::combine(std::vector<Trial> trials, const std::vector<Layout>
   const Trial& shown = *std::ranges::max_element(trials, {}, [&](const Trial& trial) {
     const Verdict verdict = trial.outcome.verdict;
     return std::tuple(verdict == Verdict::partial || (is_mixed && verdict == Verdict::deny),
-                      verdict == Verdict::unknown, trial.outcome.untranslated, trial.outcome.reached);
+                      verdict == Verdict::unknown, trial.outcome.proviso != nullptr, trial.outcome.reached);
   });
   Outcome outcome = shown.outcome;
   outcome.assumptions = std::move(assumptions);
@@ -242,7 +249,10 @@ Result<std::vector<Outcome>> Everywhere::decide(const std::vector<Probe>& probes
     for (const std::size_t at : group.probes) {
       outcomes[at] = group.entry == nullptr ? std::move(trials[at].front().outcome)
                                             : combine(std::move(trials[at]), group.entry->second);
-      if (group.entry == nullptr) outcomes[at].seats.reset();
+      if (group.entry == nullptr)
+        outcomes[at].seats.reset();
+      else
+        doubt_bound_peer(*group.entry, outcomes[at]);
     }
   return outcomes;
 }

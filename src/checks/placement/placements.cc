@@ -7,6 +7,7 @@
 #include "catalog/catalog.h"
 #include "checks/paths/dns_responder.h"
 #include "checks/paths/gateways.h"
+#include "network/gateways.h"
 
 namespace kiln::checks {
 namespace {
@@ -61,6 +62,9 @@ void Placements::add_course(const Probe& probe, const Course& course, bool with_
   std::vector<const network::Row*> routers;
   for (const network::Row* const row : course.rows) {
     if (row->kind == &catalog::logical_router()) routers.push_back(row);
+    if (row->kind == &catalog::logical_router_port() &&
+        network::bound_peer_of(network.model(), *row) != nullptr)
+      found.has_bound_peer = true;
     if (row->kind != &catalog::logical_switch()) continue;
     const Switch& on = network.switches().at(row->uuid);
     for (const Localnet& localnet : on.localnets) found.physnets.insert(localnet.physnet);

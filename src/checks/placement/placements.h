@@ -21,6 +21,7 @@ struct Participants {
   std::vector<const Port*> targets = {};  ///< the other ports that it can get to
   std::set<std::string> gateways = {};    ///< the nodes of those that it passes
   std::set<std::string> physnets = {};
+  bool has_bound_peer = false;  ///< see network::bound_peer_of()
   auto operator<=>(const Participants&) const = default;
 };
 

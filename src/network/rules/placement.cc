@@ -163,12 +163,11 @@ class NodeDependence {
   }
 
   void check_peer(const Row& port) {
-    const Row* const peer = model_.named(*port.kind, peer_of(port));
-    if (peer != nullptr && port.parent->option("chassis").empty() && !peer->parent->option("chassis").empty())
+    if (const Row* const peer = bound_peer_of(model_, port))
       warn(port, "peer",
            fmt::format("{} peers directly with {}, which `options.chassis` binds to one node, so guests on "
                        "another node may not reach each other through them",
-                       port.parent->subject(), peer->parent->subject()),
+                       port.parent->subject(), peer->subject()),
            "join the routers with a switch, or use an `uplink` instead of `options.chassis`");
   }
 
