@@ -284,7 +284,7 @@ void Hosts::transmit(const Packet& packet, Conversation& conversation) {
   if (!testbed_.wire().has(hop.interface))
     return attempt.end(false, hop.interface + " is not connected to any chassis that is up");
   const RouterLink* gateway = nullptr;
-  if (hop.source_mac == kOutsideMac && !frame.source.is_link_local())
+  if (hop.source_mac == kOutsideMac && network_.switches().contains(hop.on) && !frame.source.is_link_local())
     gateway = hop.mac ? forwarding_.only_router_on(hop.on, frame.source)
                       : forwarding_.only_router_to(hop.neighbour);
   if (gateway != nullptr && gateway->port.on == hop.on &&
