@@ -195,6 +195,7 @@ class Testbed:
             bound = {(row["logical_port"], names[row["chassis"]]) for row in self.rows("Port_Binding", "sb") if row["chassis"] and row["up"]}
             return [guest for guest in moved if (guest.iface_id, guest.chassis.name) not in bound]
         wait_for(lambda: not misplaced(), lambda: f"{misplaced()} to be bound")
+        self.settle()  # until then, the former chassis may answer ARP for a floating IP, and teach the switches its old place
         for switch in [*self.chassis.values(), self.fabric]:
             switch.run("ovs-appctl", "fdb/flush")
         self.settle()
