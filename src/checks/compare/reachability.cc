@@ -112,7 +112,7 @@ class Evaluation {
 
   /// Sets the access of the cells in one version.
   Result<Findings> examine(ComparisonPlan::Version& version, Testbed& testbed,
-                           Access Versions<Access>::*access) {
+                           Access Versions<Access>::* access) {
     const bool is_old = access == &Versions<Access>::before;
     Examiner examiner(testbed, version.analysis, plan_.distinctions());
     KILN_TRY_ASSIGN(const auto results, version.sampler.run(examiner));
