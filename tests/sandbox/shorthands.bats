@@ -53,8 +53,8 @@ prints() { "${@:2}" | grep -x "$1"; }
       '[switches.outside]' 'physnet = "public"' '[routers.edge]' "$gateway" 'ports.out.switch = "outside"' 'ports.out.networks = ["203.0.113.2/24"]' \
       '[switches.web]' 'subnet = "10.0.1.0/24"' 'router = "edge"' 'ports.web1 = {}' \
       '[routers.private]' 'peers = ["edge"]' '[switches.db]' 'subnet = "10.0.2.0/24"' 'router = "private"' 'ports.db1 = {}' > "$file"
-    # Through a router with `options.chassis`, two guests on another node do not reach each other.
-    [[ $gateway != options.* ]] || sed -i 's/^ports.web1 = {}/ports.web1.options.requested-chassis = "n1"/' "$file"
+    # Through a router with `options.chassis`, only the guests on its node are certain to reach each other.
+    [[ $gateway != options.* ]] || sed -i -E 's/^(ports.(web|db)1) = \{\}/\1.options.requested-chassis = "n1"/' "$file"
     check db/db1 web/web1 'icmp = true'
     check db/db1 203.0.113.9 'icmp = true' deny
     check 203.0.113.9 db/db1 'icmp = true' deny
