@@ -132,6 +132,26 @@ after_balancing() { add "switches.b.acls.$1 = { direction = 'from-lport', priori
   run -0 kiln test
 }
 
+# With many ports, the first offers arrive before the renewals are sent.
+@test "a renewal does not pass as the reply to an offer" {
+  add 'switches.a.ports."guest[1-60]" = {}'
+  acl a boot from-lport 500 'ip4.dst == 255.255.255.255 && udp.dst == 67' allow-related
+  acl a no from-lport 400 ip drop
+  check 'from = "a/*", dhcp = true'
+  run -1 kiln test --json-into result.json
+  [ "$(jq -r '[.checks[0].probes[] | "\(.to) \(.verdict)"] | unique | join(", ")' result.json)" = "10.0.1.1 deny, 255.255.255.255 allow" ]
+}
+
+@test "a request does not pass as the reply to another probe" {
+  add 'switches.a.ports.a2.ip = "10.0.1.12"'
+  acl a out from-lport 500 'ip4.src == 10.0.1.11' allow-related
+  acl a no from-lport 400 ip drop
+  # These are the first two source ports of probes.
+  add 'checks = [{ from = "a/a1", to = "a/a2", udp = 32769 }, { from = "a/a2", to = "a/a1", udp = 32768 }]'
+  run -1 kiln test --json-into result.json
+  [ "$(jq -c '[.checks[].result]' result.json)" = '["passed","failed"]' ]
+}
+
 @test "a VIP outside the uplink's network states the route that it needs" {
   add "$uplink" 'load-balancers.l = { router = "r", vips = { "192.0.2.1:80" = "b/b1:80" } }'
   check 'from = "198.51.100.7", to = "load-balancer/l", tcp = 80'

@@ -44,7 +44,7 @@ std::size_t attempts_to_cover(std::size_t choices) {
 
 /// The hash includes the source port and the TTL. Where the first cannot vary, the second does.
 bool varies_ttl(const Probe& probe) {
-  return probe.service.protocol == Protocol::icmp || probe.header.source_port != 0;
+  return probe.service.protocol == Protocol::icmp || probe.fixed_source_port() != 0;
 }
 
 /// Names a mistake in the backends of the probe's destination, or returns "".
@@ -181,6 +181,13 @@ void Prober::note_tracking(const Course& course, Way& way, const Probe& probe) c
     }
 }
 
+/// Connection tracking could take a request from the destination port of another probe for its reply.
+void Prober::avoid_source_ports(const Course& course) {
+  for (const Via& destination : course.destinations)
+    if (source_ports_.size() > 1 && std::ranges::binary_search(source_ports_, destination.port))
+      std::erase(source_ports_, destination.port);
+}
+
 /// Returns the outcome if no packet is needed for it. Otherwise it adds the ports to plug to `labels`.
 std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labels) {
   const Probe& probe = *trial.probe;
@@ -210,6 +217,7 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
           way.choices);
     note_balancers(course, way, trial);
     note_tracking(course, way, probe);
+    avoid_source_ports(course);
     if (network_.ports().contains(course.hop.interface)) labels.insert(course.hop.interface);
     for (const Port* const host : course.hosts) labels.insert(host->label);
     shared.insert(course.shared.begin(), course.shared.end());
@@ -534,16 +542,16 @@ Result<> Prober::send(const std::vector<Attempt*>& attempts) {
 /// in which no router was learning. An attempt keeps its source port, and so its backend and its path.
 Result<> Prober::send_round(std::vector<Attempt*> attempts, const Hosts::AfterPacket& after_packet) {
   const ovsdb::Deadline deadline(std::chrono::seconds(30));
-  const bool has_fixed_ports = attempts.front()->probe->header.source_port != 0;
+  const bool has_fixed_ports = attempts.front()->probe->fixed_source_port() != 0;
   bool must_forget =
-      std::exchange(had_fixed_ports_, has_fixed_ports) || has_fixed_ports || after_packet != nullptr;
+      std::exchange(may_track_any_port_, has_fixed_ports) || has_fixed_ports || after_packet != nullptr;
   if (used_ports_ + attempts.size() > source_ports_.size()) {
     must_forget = true;
     used_ports_ = 0;
   }
   for (Attempt* const attempt : attempts)
     if (attempt->source_port == 0)
-      attempt->source_port = has_fixed_ports ? attempt->probe->header.source_port
+      attempt->source_port = has_fixed_ports ? attempt->probe->fixed_source_port()
                                              : source_ports_[used_ports_++ % source_ports_.size()];
   for (Duration pause{2};; pause = std::min(pause * 2, Duration{500})) {
     if (must_forget)

@@ -63,6 +63,7 @@ class Prober {
   std::optional<Outcome> prepare(Trial& trial, std::set<std::string>& labels);
   void note_balancers(const Course& course, Way& way, Trial& trial) const;
   void note_tracking(const Course& course, Way& way, const Probe& probe) const;
+  void avoid_source_ports(const Course& course);
   bool is_open(const Course& course) const;
   void add_attempts(Trial& trial) const;
   Result<> decide(std::span<Trial> trials, const std::function<void(std::size_t)>& on_progress);
@@ -83,10 +84,11 @@ class Prober {
       switches_that_track_one_way(network_.model());
   Monitors monitors_{testbed_, hosts_, forwarding_};
   const UnsupportedSettings& unsupported_;
-  std::vector<int> source_ports_;
+  std::vector<int> source_ports_;           ///< ascending
   std::set<std::pair<Uuid, Ip>> resolved_;  ///< Course::physical_neighbours of all probes so far
   std::size_t used_ports_ = 0;
-  bool had_fixed_ports_ = false;  ///< in the last round
+  /// The last round had fixed source ports, or was sent by an earlier user of the testbed.
+  bool may_track_any_port_ = true;
 };
 
 }  // namespace kiln::checks

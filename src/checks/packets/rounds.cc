@@ -15,9 +15,11 @@ constexpr std::size_t kMostOpenRounds = 500;
 
 /// False if connection tracking could take one probe for part of the other's connection.
 bool can_share_round(const Probe& one, const Probe& other) {
-  const int port = one.header.source_port;
-  const int other_port = other.header.source_port;
+  const int port = one.fixed_source_port();
+  const int other_port = other.fixed_source_port();
   if (port == 0) return true;
+  // Each port tracks its own connections, and OVN itself answers DHCP.
+  if (one.exchange != Exchange::connection && one.exchange == other.exchange) return one.from != other.from;
   if (one.from.ip.v6 != other.from.ip.v6 || one.service.protocol != other.service.protocol) return true;
   const bool is_crosswise = port == other.service.port || other_port == one.service.port;
   if (port != other_port && !is_crosswise) return true;
@@ -31,7 +33,7 @@ bool can_share_round(const Probe& one, const Probe& other) {
     return !probe.via && !probe.from.port.empty() && !probe.to.port.empty();
   };
   const auto ends = [](const Probe& probe) {
-    return std::set<Via>{{probe.from.ip, probe.header.source_port}, {probe.to.ip, probe.service.port}};
+    return std::set<Via>{{probe.from.ip, probe.fixed_source_port()}, {probe.to.ip, probe.service.port}};
   };
   return is_direct(one) && is_direct(other) && ends(one) != ends(other);
 }
@@ -41,7 +43,7 @@ bool can_share_round(const Probe& one, const Probe& other) {
 std::vector<Round> rounds_of(std::vector<Attempt*> attempts) {
   const auto group_of = [](const Attempt* attempt) {
     return std::tuple<const std::vector<Claim>&, bool>(attempt->claims,
-                                                       attempt->probe->header.source_port != 0);
+                                                       attempt->probe->fixed_source_port() != 0);
   };
   std::ranges::stable_sort(attempts, {}, group_of);
   std::vector<Round> rounds;

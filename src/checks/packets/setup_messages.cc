@@ -116,7 +116,7 @@ void write_setup_message(const Probe& probe, Mac mac, Frame& frame) {
     frame.payload = to_bytes(0x0101, 6) + to_bytes(mac, 6);
     return;
   }
-  frame.source_port = probe.to.ip.v6 ? 546 : 68;
+  frame.source_port = probe.fixed_source_port();
   frame.payload = probe.to.ip.v6 ? dhcpv6_solicit(mac, frame.id) : dhcp_request(mac, frame.id, frame.source);
 }
 

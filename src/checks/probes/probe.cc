@@ -41,6 +41,11 @@ std::string Service::text() const {
   return std::string(to_string(protocol)) + (protocol == Protocol::icmp ? "" : '/' + std::to_string(port));
 }
 
+int Probe::fixed_source_port() const {
+  if (exchange == Exchange::dhcp || exchange == Exchange::dhcp_renewal) return 68;
+  return exchange == Exchange::dhcpv6 ? 546 : header.source_port;
+}
+
 std::string Probe::text(std::string_view arrow) const {
   const auto shown = [](const End& end) {
     return end.port.empty() ? end.ip.text() : end.port + " (" + end.ip.text() + ')';

@@ -73,6 +73,8 @@ struct Probe {
   bool is_unicast() const {
     return exchange == Exchange::connection || exchange == Exchange::dhcp_renewal || !name.empty();
   }
+  /// The source port that its protocol or its header prescribes, or 0 if any ephemeral port will do.
+  int fixed_source_port() const;
   /// "web/web1 (10.0.1.11) -> db/db1 (10.0.2.21) tcp/5432".
   std::string text(std::string_view arrow) const;
   auto operator<=>(const Probe&) const = default;
