@@ -19,7 +19,7 @@ class Example:
     def setUpClass(cls):
         cls.configuration = example(cls.name)
         cls.bed = cls.enterClassContext(Testbed(cls.configuration))
-        cls.bed.apply()
+        cls.apply()
         cls.bed.listen("tcp", 443)  # for health checks
         cls.bed.boot(*cls.ports)
         cls.guests = {name.partition("/")[2]: guest for name, guest in cls.bed.guests.items()}
@@ -29,6 +29,10 @@ class Example:
             for guest in cls.guests.values():
                 guest.lookup(OUTER_NAME)
             cls.bed.settle()
+
+    @classmethod
+    def apply(cls):
+        cls.bed.apply()
 
     def domain_of(self, guest):
         switch = guest.name.partition("/")[0]
@@ -121,6 +125,21 @@ class DualStack(Example, unittest.TestCase):
     name = "dual-stack"
     ports = ["app/app1", "app/app2", "office/desk1", "office/desk2"]
     lookups = [("app1", "app2"), ("app2", "desk1"), ("desk1", "desk2"), ("desk2", "app1")]
+
+    @classmethod
+    def apply(cls):
+        """The example needs a later release than 23.03, where UDP from port 53 reaches the office. kiln must say so."""
+        if cls.bed.release != "23.03":
+            cls.bed.apply()
+            return
+        refused = cls.bed.kiln("apply", "--auto-approve", check=False)
+        assert refused.returncode == 4, refused.stderr
+        assert "would break 1 check:\n   nothing reaches the office:" in refused.stderr, refused.stderr
+        assert "(CVE-2025-0650); use OVN 24.03.5" in refused.stderr, refused.stderr
+        reported = cls.bed.kiln("apply", "--auto-approve", "--on-failed-check", "report", check=False)
+        assert reported.returncode == 1, reported.stderr
+        assert "no differences remain, but 1 of 5 checks failed" in reported.stdout, reported.stdout
+        cls.bed.settle()
 
     def setUp(self):
         self.client = self.bed.outside.host(*OUTER_ADDRESSES)
