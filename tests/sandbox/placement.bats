@@ -155,6 +155,16 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   shows "it works only if a physical router is on the network of switch v"
 }
 
+@test "each of two routed VLANs with the same subnet has its own gateway" {
+  add 'switches.v = { physnet = "public", vlan = 110, subnet = "198.19.0.0/24", mtu = 1400, router = "p", ports.v1.ip = "198.19.0.9" }' \
+    'switches.w = { physnet = "public", vlan = 120, subnet = "198.19.0.0/24", mtu = 1400, router = "q", ports.w1.ip = "198.19.0.9" }' \
+    'routers.p.uplink = [{ physnet = "public", vlan = 30, address = "198.18.30.3/24", gateway = "198.18.30.1", nodes = ["n1"] }]' \
+    'routers.q.uplink = [{ physnet = "public", vlan = 31, address = "198.18.31.3/24", gateway = "198.18.31.1", nodes = ["n1"] }]' \
+    'checks = [{ from = "198.51.100.7", to = "v/v1", tcp = [22, 80] }, { from = "198.51.100.7", to = "w/w1", icmp = true }]'
+  run -1 kiln test
+  shows "only if a physical router is on the network of switch v*tcp/80*as above*only if a physical router is on the network of switch w"
+}
+
 @test "a stateless reply passes only within one node" {
   acl a request from-lport 1 'tcp.dst == 22' allow-stateless
   acl a reply to-lport 2 'tcp.src == 22' allow-stateless

@@ -286,8 +286,8 @@ void Hosts::transmit(const Packet& packet, Conversation& conversation) {
   const RouterLink* gateway = nullptr;
   if (hop.source_mac == kOutsideMac && network_.switches().contains(hop.on) && !frame.source.is_link_local())
     gateway = hop.mac ? forwarding_.only_router_on(hop.on, frame.source)
-                      : forwarding_.only_router_to(hop.neighbour);
-  if (gateway != nullptr && gateway->port.on == hop.on &&
+                      : forwarding_.only_router_to(hop.neighbour, hop.on);
+  if (gateway != nullptr &&
       std::ranges::none_of(gateway->networks, [&](const Prefix& own) { return own.contains(frame.source); }))
     attempt.doubt = fmt::format(
         "it works only if a physical router is on the network of switch {}; to route it through OVN, list "

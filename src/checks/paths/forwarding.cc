@@ -170,10 +170,10 @@ bool Forwarding::exposes(const Localnet& localnet, const RouterLink& link, const
   return rules_.certain_drop(link.port.on, "from-lport", packet) == nullptr;
 }
 
-const RouterLink* Forwarding::only_router_to(const Ip& address) const {
+const RouterLink* Forwarding::only_router_to(const Ip& address, const std::optional<Uuid>& only_on) const {
   for (const Port* const guest : network().users(address)) {
     const Switch& on = network().switches().at(guest->on);
-    if (on.localnets.empty()) continue;
+    if (on.localnets.empty() || guest->on != only_on.value_or(guest->on)) continue;
     const auto routes =
         guest->address(address).value_or(HostAddress{}).routes.value_or(std::vector<HostRoute>());
     for (const RouterLink& link : on.routers) {
@@ -193,7 +193,7 @@ const RouterLink* Forwarding::only_router_to(const Ip& address) const {
 const RouterLink* Forwarding::only_router_on(const Uuid& on, const Ip& like) const {
   for (const Port* const guest : network().switches().at(on).hosts)
     for (const HostAddress& address : guest->addresses)
-      if (address.ip.v6 == like.v6 && address.routes) return only_router_to(address.ip);
+      if (address.ip.v6 == like.v6 && address.routes) return only_router_to(address.ip, on);
   return nullptr;
 }
 

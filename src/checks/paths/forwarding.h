@@ -108,8 +108,8 @@ class Forwarding {
   /// True if a request that arrives like this may have reached the probe's target.
   bool is_target(const Probe& probe, const Arrival& arrival) const;
   /// The router of OVN that is the gateway of this guest of a physical network. Null if it has another, or if
-  /// a route shows a physical router on that network.
-  const RouterLink* only_router_to(const Ip& address) const;
+  /// a route shows a physical router on that network. Guests of several switches may have the address.
+  const RouterLink* only_router_to(const Ip& address, const std::optional<Uuid>& only_on = {}) const;
   /// The same for the guests of a switch, in the IP version of `like`.
   const RouterLink* only_router_on(const Uuid& on, const Ip& like) const;
   /// How the physical routers deliver a packet for an address in OVN: that of a port on a physical network,

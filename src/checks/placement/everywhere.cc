@@ -22,7 +22,8 @@ void doubt_bound_peer(const Placements::Entry& entry, Outcome& outcome) {
   const auto has_other_node = [](const Layout& layout) { return layout.nodes.size() > 1; };
   if (!entry.first.has_bound_peer || std::ranges::none_of(entry.second, has_other_node)) return;
   if (outcome.verdict == Verdict::allow) outcome.proviso = &kBoundPeer;
-  if (outcome.verdict == Verdict::unknown) outcome.reason += fmt::format("; {}", kBoundPeer.reason);
+  if (outcome.verdict == Verdict::unknown)
+    outcome.reason = fmt::format("{} ({})", kBoundPeer.reason, outcome.reason);
 }
 
 std::vector<std::string> labels_of(const std::vector<End>& ends) {
