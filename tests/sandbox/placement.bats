@@ -162,7 +162,7 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
     'routers.q.uplink = [{ physnet = "public", vlan = 31, address = "198.18.31.3/24", gateway = "198.18.31.1", nodes = ["n1"] }]' \
     'checks = [{ from = "198.51.100.7", to = "v/v1", tcp = [22, 80] }, { from = "198.51.100.7", to = "w/w1", icmp = true }]'
   run -1 kiln test
-  shows "only if a physical router is on the network of switch v*tcp/80*as above*only if a physical router is on the network of switch w"
+  shows "only if a physical router is on the network of switch v*tcp/80*only if a physical router is on the network of switch w"
 }
 
 @test "a stateless reply passes only within one node" {

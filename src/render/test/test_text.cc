@@ -22,33 +22,16 @@ namespace kiln::render {
 namespace {
 
 constexpr std::size_t kShownProbes = 5;
-constexpr std::size_t kLongOutcome = 120;  // bytes
 
-/// Lists probes with their outcomes. A long outcome is not repeated for the next probe.
-class ProbeList {
- public:
-  ProbeList(std::string indent, const Style& style) : indent_(std::move(indent)), style_(style) {}
-
-  std::string next(const checks::ProbeResult& result, Tone tone) {
-    const auto below = [&](const std::string& text) {
-      return hanging(indent_ + "  ", one_line(text), style_);
-    };
-    const std::string cause = checks::cause_text(result.outcome);
-    std::string outcome;
-    if (cause.empty() || !result.outcome.reason.empty() ||
-        (tone == Tone::bad && result.outcome.placements.size() == 1))
-      outcome = below(checks::verdict_text(result.outcome));
-    if (!cause.empty()) outcome += below(cause);
-    const bool is_repeated = std::exchange(last_, outcome) == outcome && outcome.size() > kLongOutcome;
-    return hanging(indent_, one_line(result.probe.text(style_.arrow())), style_, tone) +
-           (is_repeated ? below("as above") : outcome);
-  }
-
- private:
-  std::string indent_;
-  Style style_;
-  std::string last_;
-};
+std::string probe_text(const checks::ProbeResult& result, Tone tone, const Style& style,
+                       const std::string& indent = "      ") {
+  std::string text = hanging(indent, one_line(result.probe.text(style.arrow())), style, tone);
+  const std::string cause = checks::cause_text(result.outcome);
+  if (cause.empty() || !result.outcome.reason.empty() ||
+      (tone == Tone::bad && result.outcome.placements.size() == 1))
+    text += hanging(indent + "  ", one_line(checks::verdict_text(result.outcome)), style);
+  return cause.empty() ? text : text + hanging(indent + "  ", one_line(cause), style);
+}
 
 /// "6 probes", or "14 probes stand for 312 connections".
 std::string coverage_text(const checks::CheckResult& check) {
@@ -73,10 +56,9 @@ std::string check_result_text(const checks::CheckResult& check, const Style& sty
   for (const std::string& problem : check.problems)
     text += hanging("      cannot decide: ", one_line(problem), style);
   std::size_t shown = 0;
-  ProbeList list("      ", style);
   for (const checks::ProbeResult& result : check.probes)
     if (verbose || (!check.is_expected(result) && shown++ < kShownProbes))
-      text += list.next(result, check.is_expected(result) ? Tone::plain : Tone::bad);
+      text += probe_text(result, check.is_expected(result) ? Tone::plain : Tone::bad, style);
   if (shown > kShownProbes) text += fmt::format("      and {} more; -v lists all\n", shown - kShownProbes);
   for (const std::string& note : check.notes) text += hanging("      note: ", one_line(note), style);
   return text;
@@ -227,8 +209,7 @@ std::string trace_text(const checks::Trace& result, const std::string& about, co
   text +=
       hanging("", one_line(last), style, outcome.verdict == checks::Verdict::allow ? Tone::good : Tone::bad);
   if (!result.others.empty()) text += "\nOther connections between these ends differ:\n";
-  ProbeList list("  ", style);
-  for (const checks::ProbeResult& other : result.others) text += list.next(other, Tone::strong);
+  for (const checks::ProbeResult& other : result.others) text += probe_text(other, Tone::strong, style, "  ");
   return text;
 }
 
