@@ -73,6 +73,27 @@ deny() { add "checks = [{ from = '$1', to = '$2', udp = '$3', expect = 'deny' }]
   shows "UDP from port 53, which now passes the ingress rules*of switch b"
 }
 
+@test "the hole is found where a load balancer changes the port from or to 53" {
+  sed -i '/security-groups/d; /^switches.a/d' "$file"
+  add "$uplink" switches.v.{'physnet = "public"','vlan = 20','subnet = "172.20.0.0/24"','gateway = "172.20.0.1"','ports.v1 = {}'}
+  cp "$file" plain
+  for case in "v 53 5000" "b 5000 53"; do
+    read -r switch outer inner <<< "$case"
+    cp plain "$file"
+    add "load-balancers.l = { router = 'r', protocol = 'udp', vips = { '203.0.113.80:$outer' = '10.0.2.11:$inner' } }"
+    acl "$switch" closed to-lport 5 'udp.dst == 53' drop
+    cp "$file" open
+    acl "$switch" first from-lport 5 'udp.src == 53' drop
+    commit
+    cp open "$file"
+    run -0 kiln test --since HEAD
+    shows "newly allowed*v/v1*203.0.113.80*udp.src"
+    deny v/v1 b/b1 "$inner"
+    run -1 kiln test
+    shows "udp/$inner via 203.0.113.80 port $outer with udp.src 53*drop it in a ?from-lport? ACL"
+  done
+}
+
 @test "a drop for another source port costs no probes" {
   add 'security-groups.db.ingress = []'
   for n in {3..8}; do add "switches.s$n = { subnet = '10.0.$n.0/24', router = 'r', ports.p.security-groups = 'db' }"; done

@@ -219,13 +219,17 @@ void ComparisonPlan::add_cells_of_pair(const Pair& ends, Versions<std::optional<
   const Sampler::Accepts accepts = options_.is_exhaustive ? Sampler::Accepts::nothing
                                    : may_differ           ? Sampler::Accepts::denial
                                                           : Sampler::Accepts::any_result;
-  const bool has_bypass =
-      (paths.before && paths.before->has_dns_bypass()) || (paths.after && paths.after->has_dns_bypass());
+  const auto has_bypass = [&](const Cell& cell) {
+    const auto in = [&](const std::optional<PairPath>& path, const std::optional<Probe>& probe) {
+      return path && probe && path->has_dns_bypass(with_service(*probe, cell));
+    };
+    return cell.protocol == Protocol::udp && (in(paths.before, pair.before) || in(paths.after, pair.after));
+  };
   const auto add = [&](Protocol protocol, const std::vector<PortRange>& ports) {
     const Cell& cell = cells_.emplace_back(Cell{ends.from, ends.to, &ports, protocol, may_differ});
+    const bool may_evade = has_bypass(cell);
     const auto add_to = [&](Version& version, const Probe& probe, const PairPath& path) {
       Probe sent = with_service(probe, cell);
-      const bool may_evade = has_bypass && sent.service == Service{Protocol::udp, kDnsPort};
       version.sampler.add(sent, path, may_evade ? Sampler::Accepts::nothing : accepts);
       sent.header.source_port = kDnsPort;
       if (may_evade) version.sampler.add_evasion(version.cells.size(), sent, path, accepts, 0);
@@ -235,9 +239,10 @@ void ComparisonPlan::add_cells_of_pair(const Pair& ends, Versions<std::optional<
     if (pair.after && paths.after) add_to(after_, *pair.after, *paths.after);
   };
   if (target.via && target.via->port != 0) return add(target.protocol, target.ports);
+  static const std::vector<PortRange> kOnlyDns{{kDnsPort, kDnsPort}};
   for (const Protocol protocol : {Protocol::tcp, Protocol::udp, Protocol::icmp}) {
     PortTests tests = options_.is_exhaustive ? PortTests::unknown() : PortTests();
-    tests.varies_dns_source = has_bypass && protocol == Protocol::udp;
+    tests.varies_dns_source = has_bypass({ends.from, ends.to, &kOnlyDns, protocol, may_differ});
     if (paths.before) tests.add(paths.before->port_tests(protocol));
     if (paths.after) tests.add(paths.after->port_tests(protocol));
     for (const PortClass& each : port_classes_.of(protocol, tests)) add(protocol, each.ranges);

@@ -37,10 +37,8 @@ bool PairPath::has_dns_responder() const {
   });
 }
 
-bool PairPath::has_dns_bypass() const {
-  if (!has_dns_responder()) return false;
-  Probe probe{probe_.from, probe_.to, {Protocol::udp, kDnsPort}, probe_.via};
-  if (probe.via) probe.via->port = kDnsPort;
+bool PairPath::has_dns_bypass(Probe probe) const {
+  if (!may_have_dns_port(probe, analysis_->network) || !has_dns_responder()) return false;
   probe.header.source_port = kDnsPort;
   return !std::ranges::all_of(analysis_->forwarding.follow(probe), &Course::is_closed) &&
          needs_dns_exemption(probe, analysis_->forwarding);

@@ -39,8 +39,8 @@ class PairPath {
   bool may_arrive(std::size_t first_hop) const;
   /// True if a request that may arrive passes a switch with DNS records and `to-lport` ACLs.
   bool has_dns_responder() const;
-  /// True if a datagram from and to the port of DNS may arrive, although the rules drop it.
-  bool has_dns_bypass() const;
+  /// True if a probe on this path may arrive from the port of DNS, although the rules drop it.
+  bool has_dns_bypass(Probe probe) const;
   /// False only if the rule matches no request, reply or ARP of any protocol on it.
   bool may_match(const Rule& rule) const;
   const PortTests& port_tests(Protocol protocol) const;

@@ -17,6 +17,13 @@ bool has_dns_records(const Uuid& datapath, const Network& network) {
   return on != nullptr && !network.model().references(*on, "dns-records").empty();
 }
 
+bool may_have_dns_port(const Probe& probe, const Network& network) {
+  const Via sent = probe.destination();
+  return probe.service.protocol == Protocol::udp &&
+         (sent.port == kDnsPort ||
+          std::ranges::count(network.translated_from(sent, Protocol::udp), kDnsPort, &Via::port) > 0);
+}
+
 bool may_pass_as_dns_answer(const Probe& probe) {
   return probe.service.protocol == Protocol::udp && probe.header.source_port == kDnsPort;
 }

@@ -17,6 +17,9 @@ inline constexpr int kDnsPort = 53;
 /// False for a router.
 bool has_dns_records(const Uuid& datapath, const Network& network);
 
+/// True if the request is UDP to port 53 before or after any of its translations.
+bool may_have_dns_port(const Probe& probe, const Network& network);
+
 /// True if the request may arrive although a rule drops it.
 bool may_pass_as_dns_answer(const Probe& probe);
 

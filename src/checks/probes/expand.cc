@@ -367,10 +367,8 @@ class ConnectionProbes {
   /// A host that wants to get through sends from port 53, or by the gateway that DHCP does not make it use.
   void add_evasions(const Probe& probe, const PairPath& path) {
     const std::size_t number = context_.sampler.size() - 1;
-    const auto is_to_dns = [](const Via& via) { return via.port == kDnsPort; };
     if (probe.service.protocol == Protocol::udp && path.has_dns_responder() &&
-        (context_.exempts_every_port || probe.service.port == kDnsPort ||
-         std::ranges::any_of(network_.translated_from(probe.destination(), Protocol::udp), is_to_dns))) {
+        (context_.exempts_every_port || may_have_dns_port(probe, network_))) {
       Probe from_dns = probe;
       from_dns.header.source_port = kDnsPort;
       context_.sampler.add_evasion(number, from_dns, path, accepts_, first_probe_);

@@ -88,7 +88,7 @@ std::optional<std::vector<Sampler::Facts>> Sampler::endings_by_first_hop(const P
     if (!course.is_closed() || !analysis_.unsupported.on(course, probe).empty() ||
         may_pass_as_reply(probe, course, analysis_.variants) ||
         analysis_.anywhere.meets_other_rule(probe, course) ||
-        (probe.service.port == kDnsPort && path.port_tests(probe.service.protocol).varies_dns_source))
+        (may_have_dns_port(probe, analysis_.network) && path.port_tests(Protocol::udp).varies_dns_source))
       return std::nullopt;
     note_closed(course);
     // A load balancer can depend on the service too.
