@@ -2,6 +2,7 @@
 import json
 import os
 import random
+import re
 import subprocess
 from pathlib import Path
 
@@ -9,6 +10,8 @@ import tomli_w
 
 from .by_hand import as_written
 from .networks import OUTSIDE, SERVICES
+
+ALL_SERVICES = [*SERVICES, ("icmp", None)]
 
 
 def ports(configuration):
@@ -75,6 +78,27 @@ def families(selector, configuration):
     return set.intersection(*({6 if ":" in each else 4 for each in own} for own in addresses))
 
 
+def acl_matches(configuration):
+    """Returns (switch, match) for each ACL. The ports of a generated group are on one switch."""
+    holders = [*configuration["switches"].items(),
+               *((group["ports"][0].split("/")[0], group) for group in configuration.get("port-groups", {}).values())]
+    return [(switch, acl["match"]) for switch, holder in holders for acl in holder.get("acls", {}).values()]
+
+
+def aimed_at(switch, match, configuration, rng):
+    """Returns a source, a target and a service that have the ports and the protocol of an ACL's match."""
+    def end(field):
+        if group := re.search(field + r" == @(\w+)", match):
+            return rng.choice(configuration["port-groups"][group[1]]["ports"])
+        named = re.search(field + r' == "([\w-]+)"', match)
+        return named[1].replace("-", "/") if named else rng.choice(named_ports(f"{switch}/*", configuration))
+
+    services = [(protocol, port) for protocol, port in ALL_SERVICES
+                if re.search(rf"{protocol}(4|\.flags| |$)|{protocol}\.\w+ == [^&]*\b{port}\b", match)]
+    is_reply = bool(re.search(r"(tcp|udp)\.src", match))
+    return end("outport" if is_reply else "inport"), end("inport" if is_reply else "outport"), rng.choice(services)
+
+
 def make_claims(configuration, seed, count):
     """Returns checks without `expect`. Each names different hosts that have an IP version in common."""
     rng = random.Random(seed)
@@ -84,12 +108,14 @@ def make_claims(configuration, seed, count):
     # An outside address that a host reaches within OVN is a mistake in a check.
     lone = [name for name in names if ports(configuration)[name]["ip"][0].startswith("192.168.5.")]
     outside = [address for host in OUTSIDE for address in host] * has_outside
-    services = [*SERVICES, ("icmp", None)]
+    matches = acl_matches(configuration)
     claims = []
     for _ in range(20 * count):
         source = rng.choice(names * 3 + sets + outside + ["*"])
-        target, (protocol, port) = rng.choice(names * 3 + sets + outside), rng.choice(services)
-        if source in names and rng.random() < 0.3:  # the rules of a switch decide alone only between its own ports
+        target, (protocol, port) = rng.choice(names * 3 + sets + outside), rng.choice(ALL_SERVICES)
+        if matches and rng.random() < 0.5:
+            source, target, (protocol, port) = aimed_at(*rng.choice(matches), configuration, rng)
+        elif source in names and rng.random() < 0.3:  # the rules of a switch decide alone only between its own ports
             target = rng.choice(named_ports(source.split("/")[0] + "/*", configuration))
         elif translations(configuration) and rng.random() < 0.4:
             target, kind, number, _ = rng.choice(translations(configuration))

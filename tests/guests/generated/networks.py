@@ -60,6 +60,8 @@ class Generator:
             self.add_acls(switch)
         for router in self.routers:
             self.add_options(router)
+        for switch in self.switches:
+            self.add_exceptions(switch)
         tables = {"routers": self.routers, "switches": self.switches, "security-groups": self.groups,
                   "port-groups": self.port_groups, "load-balancers": self.balancers}
         return {"cluster": {"name": "generated"}} | {key: table for key, table in tables.items() if table}
@@ -263,6 +265,9 @@ class Generator:
         self.port_groups[group] = {"ports": sorted(self.random.sample(names, self.random.randint(1, len(names))))}
         return f"{field} == @{group}"
 
+    def acl_actions(self):
+        return [action for action in catalog.acl_actions() if self.has_tiers or action != "pass"]
+
     def add_acls(self, name):
         """No ACL matches DHCP, so that the guests can boot. Rules of one switch tend to be about the same traffic."""
         anything = "(tcp || icmp4 || udp.dst == {53, 5000})"
@@ -277,9 +282,8 @@ class Generator:
             if self.chance(0.05):
                 terms = [f"tcp.flags == {self.random.choice(['0x002/0x012', '0x008/0x008', '0x010/0x012'])}"]
             terms += [self.port_match(field, name) for field in ("inport", "outport")[:1 + inbound] if self.chance(0.45)]
-            actions = [action for action in catalog.acl_actions() if self.has_tiers or action != "pass"] + ["drop", "drop"]
             acl = {"direction": "to-lport" if inbound else "from-lport", "priority": next(self.priorities),
-                   "match": " && ".join(terms), "action": self.random.choice(actions)}
+                   "match": " && ".join(terms), "action": self.random.choice([*self.acl_actions(), "drop", "drop"])}
             if self.has_tiers and self.chance(0.2):
                 acl["tier"] = 1
             if not inbound:
@@ -287,6 +291,16 @@ class Generator:
             groups = [group for group in self.port_groups if group.startswith(name + "g")]
             holder = self.port_groups[self.random.choice(groups)] if groups and self.chance(0.4) else self.switches[name]
             holder.setdefault("acls", {})[f"a{number}"] = acl
+
+    def add_exceptions(self, name):
+        """Independent rules seldom overlap. An exception takes some ports out of a rule, and gives them another action."""
+        acls = self.switches[name].get("acls", {})
+        for key, acl in list(acls.items()):
+            fields = [field for field in ("inport", "outport")[:1 + (acl["direction"] == "to-lport")] if field not in acl["match"]]
+            if fields and self.chance(0.5):
+                acls[f"{key}x"] = acl | {
+                    "priority": acl["priority"] + 2000, "match": f"{acl['match']} && {self.port_match(self.random.choice(fields), name)}",
+                    "action": self.random.choice([action for action in self.acl_actions() if action != acl["action"]])}
 
     # Options
 
