@@ -116,7 +116,7 @@ def compare(world, configuration, checks, tally, seed):
             suspects = [places for places, is_true in zip(placements, own, strict=True) if not is_true]
             if kind := second_opinion(world, check, result, suspects or places_of_failure(configuration, check, result) or [{}]):
                 tally.unjudged += kind == "unjudged"
-                print(f"{kind}: {check} in {suspects}", flush=True)
+                print(f"{kind}: {check} in {suspects}; kiln said {[each.get('reason') for each in result['probes']][:3]}", flush=True)
                 mismatches += [(kind, check)] * (kind != "unjudged")
     return mismatches
 
