@@ -89,6 +89,23 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   shows "n3 has no bridge for the physical network trunk"
 }
 
+@test "a port that returns to a chassis has the flows of its placement, whatever came before" {
+  vlan "gateway = '172.20.0.1', acls.no = { direction = 'to-lport', priority = 5, action = 'drop', match = 'inport == \"v-v2\" && outport == \"v-v1\" && tcp' }"
+  add "${uplink/public/trunk}" 'routers.r.floating-ips."203.0.113.11" = "a/a1"' \
+    'checks = [{ from = "v/*", to = "203.0.113.11", udp = 22 }, { from = "v/v2", to = "v/v1", tcp = 22, expect = "deny" }]'
+  "$KILN" test --ovn 25.03 --json > result.json &
+  tester=$!
+  # ovn-controller forgets a switch without ports when it next computes all flows. That happens at any time.
+  until log=$(compgen -G "$TMPDIR/kiln-sandbox-*/ovn-controller.log"); do
+    kill -0 "$tester"
+    sleep 0.02
+  done
+  tail -f -s 0.02 -n +1 --pid "$tester" "$log" | grep --line-buffered "Releasing lport v-" | tee released |
+    while read -r; do ovs-appctl -t "${log%.log}".*.ctl inc-engine/recompute || true; done
+  [ "$(wc -l < released)" -ge 2 ]
+  [ "$(jq -c '.checks[1].probes[0].placements | map(.verdict) | unique' result.json)" = '["allow","deny"]' ]
+}
+
 @test "VXLAN loses the sender's port" {
   acl a no to-lport 100 'inport == "a-a1" && ip' drop
   check a/a1 a/a2 deny

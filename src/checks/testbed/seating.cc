@@ -231,6 +231,16 @@ Result<> Testbed::forget_places() {
   return call_switches("fdb/flush");
 }
 
+/// ovn-controller's incremental updates can leave flows that depend on earlier placements. For example, 25.03
+/// can miss the localnet port of a switch whose port returns, and then sends through a tunnel instead.
+Result<> Testbed::recompute_flows() {
+  for (const auto& chassis : running_chassis_) {
+    KILN_TRY_ASSIGN(auto controller, sandbox::Control::connect(chassis->files(), "ovn-controller"));
+    KILN_TRY(controller.call("inc-engine/recompute"));
+  }
+  return settle();
+}
+
 /// An outside host sends to a router's MAC address without asking for it, so the cable cannot learn it first.
 void Testbed::announce_gateways() {
   const network::Model& model = network().model();
@@ -272,6 +282,7 @@ Result<> Testbed::plug(const std::set<std::string>& labels) {
     if (deadline->left() == Duration{0})
       return fail(ErrorCode::failed, "the sandbox's ovn-controller did not bind the port " + name);
   }
+  if (running_chassis_.size() > 1) KILN_TRY(recompute_flows());
   return connect_wire(has_moved);
 }
 

@@ -141,6 +141,7 @@ class Testbed {
   Result<bool> commit();
   Result<> move_gateways();
   Result<> forget_places();
+  Result<> recompute_flows();
   void announce_gateways();
   Result<> connect_wire(bool has_moved);
   Result<std::string> first_misplaced();
