@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from generated.claims import start_test
 from generated.judge import judge_seeds
-from testbed import ROOT, Connection, Testbed
+from testbed import DATAPATH, ROOT, Connection, Testbed
 
 # Between them, these have multipath routes, DHCP routes, shared addresses, translations, VLANs, rules for TCP flags, and IPv6.
 QUICK_SEEDS = {"25.03": [1, 37, 45, 77], "23.03": [25, 36], "26.03": [27, 56]}
@@ -61,6 +61,20 @@ policies.p = { priority = 100, match = "ip4.src == 10.0.1.12/31 && tcp", action 
         checks = [{"from": "a/p1", "to": address, "tcp": 80} for address in addresses]
         results = start_test(configuration, checks, bed.release, bed.directory)()["checks"]
         self.assertEqual([each["result"] for each in results], ["failed", "failed", "undecided"])
+
+    def test_the_datapath_decides_tcp_with_stateless_replies(self):
+        configuration = {"cluster": {"name": "uncertain"}, "switches": {"a": {
+            "subnet": "10.0.1.0/24", "ports": {"p1": {}, "p2": {}},
+            "acls": {"request": {"direction": "to-lport", "priority": 1, "match": "tcp.dst == 22", "action": "allow-related"},
+                     "reply": {"direction": "from-lport", "priority": 2, "match": "tcp.src == 22", "action": "allow-stateless"}}}}}
+        bed = self.enterContext(Testbed(configuration))
+        bed.apply()
+        client, server = bed.boot("a/p1", "a/p2", chassis=["n1", "n1"])
+
+        self.assertEqual(bed.failures([Connection(client, server.ip4, "tcp", 80)]), [])
+        self.assertEqual(any(bed.attempt([Connection(client, server.ip4, "tcp", 22)], timeout=2.5)), DATAPATH == "netdev")
+        check = {"from": "a/p1", "to": "a/p2", "tcp": 22}
+        self.assertEqual(start_test(configuration, [check], bed.release, bed.directory)()["checks"][0]["result"], "undecided")
 
     def test_a_router_balances_only_on_its_gateway(self):
         configuration = tomllib.loads(NETWORK.split("checks = ")[0])

@@ -192,6 +192,21 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   [ "$(verdicts)" = "false:deny true:allow" ]
 }
 
+@test "TCP with tracked requests and stateless replies passes only on the userspace datapath" {
+  acl a ssh to-lport 4 'tcp.dst == 22' allow-related
+  acl a reply from-lport 2 'tcp.src == 22' allow-stateless
+  check a/a1 a/a2 allow
+  nodes 1
+  cp "$file" one-sided
+  run -1 kiln test
+  shows "the kernel datapath drops it after the handshake*make both directions stateless"
+  add 'nodes.n1.datapath = "netdev"'
+  run -0 kiln test
+  cp one-sided "$file"
+  acl a request to-lport 5 'tcp.dst == 22' allow-stateless
+  run -0 kiln test
+}
+
 @test "a large packet must fit the tunnel to the gateway" {
   printf '%s\n' 'cluster.name = "lab"' > "$file"
   gateway

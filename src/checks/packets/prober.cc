@@ -217,6 +217,7 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
           way.choices);
     note_balancers(course, way, trial);
     note_tracking(course, way, probe);
+    one_sided_.watch(probe, course);
     avoid_source_ports(course);
     if (network_.ports().contains(course.hop.interface)) labels.insert(course.hop.interface);
     for (const Port* const host : course.hosts) labels.insert(host->label);
@@ -557,6 +558,7 @@ Result<> Prober::send_round(std::vector<Attempt*> attempts, const Hosts::AfterPa
     if (must_forget)
       KILN_TRY(after_packet == nullptr ? testbed_.forget_connections() : testbed_.forget_flows());
     KILN_TRY(hosts_.play(attempts, after_packet));
+    KILN_TRY(one_sided_.judge(attempts));
     // A packet that ovn-controller has held back leaves no flows to trace.
     if (after_packet == nullptr)
       std::erase_if(attempts, [](const Attempt* attempt) { return !attempt->is_lost(); });

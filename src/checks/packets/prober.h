@@ -13,6 +13,7 @@
 #include "base/error.h"
 #include "checks/packets/hosts.h"
 #include "checks/packets/monitors.h"
+#include "checks/packets/one_sided.h"
 #include "checks/paths/forwarding.h"
 #include "checks/probes/columns.h"
 #include "checks/probes/probe.h"
@@ -82,6 +83,7 @@ class Prober {
   Hosts hosts_;
   std::map<const network::Row*, const network::Row*> one_way_switches_ =
       switches_that_track_one_way(network_.model());
+  OneSided one_sided_{testbed_, forwarding_.rules()};
   Monitors monitors_{testbed_, hosts_, forwarding_};
   const UnsupportedSettings& unsupported_;
   std::vector<int> source_ports_;           ///< ascending
