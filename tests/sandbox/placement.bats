@@ -94,10 +94,11 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   add "${uplink/public/trunk}" 'routers.r.floating-ips."203.0.113.11" = "a/a1"' \
     'checks = [{ from = "v/*", to = "203.0.113.11", udp = 22 }, { from = "v/v2", to = "v/v1", tcp = 22, expect = "deny" }]'
   "$KILN" test --ovn 25.03 --json > result.json &
-  tester=$!
+  tester=$! deadline=$((SECONDS + 120))
   # ovn-controller forgets a switch without ports when it next computes all flows. That happens at any time.
   until log=$(compgen -G "$TMPDIR/kiln-sandbox-*/ovn-controller.log"); do
     kill -0 "$tester"
+    [ "$SECONDS" -lt "$deadline" ]
     sleep 0.02
   done
   tail -f -s 0.02 -n +1 --pid "$tester" "$log" | grep --line-buffered "Releasing lport v-" | tee released |
