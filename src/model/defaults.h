@@ -10,7 +10,7 @@ struct RowKind;
 /// newer kiln can still apply such a plan, and `kiln watch` does not take corrected rows for drift. Data
 /// without a version has the first.
 inline constexpr int kFirstDefaults = 1;
-inline constexpr int kCurrentDefaults = 4;
+inline constexpr int kCurrentDefaults = 5;
 
 /// A key of a row's `options`, or a whole row, that kiln adds unless the live database speaks against it.
 struct DefaultSetting {

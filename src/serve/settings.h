@@ -9,6 +9,7 @@
 
 #include "base/error.h"
 #include "base/ip.h"
+#include "model/defaults.h"
 #include "model/provider.h"
 #include "network/provider_gateways.h"
 #include "serve/api/json.h"
@@ -37,6 +38,8 @@ struct Settings {
   std::string shared;  ///< the part that rows depend on, as JSON
   /// When `kiln apply` wrote the configuration to this node, in seconds since the epoch, or else 0.
   std::int64_t written = 0;
+  /// The version of the rows. A change to the rows of an existing object needs a new one.
+  int defaults = kCurrentDefaults;
 
   /// `networks` is the text of config::provider_networks().
   static Result<Settings> from(const ProviderSpec& provider, const std::string& networks);
