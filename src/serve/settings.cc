@@ -75,15 +75,15 @@ std::optional<Settings> Settings::with_shared(const std::string& other) const {
                        .by_physnet = node_lists_in(member(all, "physnets")),
                        .by_zone = node_lists_in(member(all, "zones"))};
   settings.provider.requested_chassis = flag(all, "requested_chassis");
-  ProviderDefaults& defaults = settings.provider.defaults;
-  defaults.dns_servers = texts_in(member(all, "dns_servers"));
-  defaults.router_options.clear();
+  ProviderDefaults& usual = settings.provider.defaults;
+  usual.dns_servers = texts_in(member(all, "dns_servers"));
+  usual.router_options.clear();
   for (const auto& [name, value] : member(all, "router_options").items())
-    defaults.router_options[name] = text(value);
-  defaults.gateway_mtu =
+    usual.router_options[name] = text(value);
+  usual.gateway_mtu =
       member(all, "gateway_mtu").is_null() ? std::nullopt : std::optional(number(all, "gateway_mtu"));
-  defaults.announce = flag(all, "announce");
-  defaults.reside_on_gateway = flag(all, "reside_on_gateway");
+  usual.announce = flag(all, "announce");
+  usual.reside_on_gateway = flag(all, "reside_on_gateway");
   return settings;
 }
 
