@@ -226,10 +226,12 @@ std::string command_that_allows(const engine::Refusal& refusal, const Arguments&
   if (!arguments.allowed_signers.empty()) options += " --allowed-signers " + quote(arguments.allowed_signers);
   if (arguments.allow_older) options += " --allow-older";
   if (!arguments.on_failed_check.empty()) options += " --on-failed-check " + arguments.on_failed_check;
+  const char* const command = arguments.command == "reboot"     ? "reboot"
+                              : arguments.command == "provider" ? "provider sync"
+                                                                : "apply";
   return fmt::format("\nto {}: kiln {}{}{} {}",
-                     refusal.losses.empty() ? "allow these deletions" : "accept that",
-                     arguments.command == "reboot" ? "reboot" : "apply", options, target_options(arguments),
-                     quote_if_needed(arguments.file));
+                     refusal.losses.empty() ? "allow these deletions" : "accept that", command, options,
+                     target_options(arguments), quote_if_needed(arguments.file));
 }
 
 }  // namespace

@@ -13,7 +13,8 @@ std::string provider_toml(ProviderSpec provider);
 
 inline constexpr int kProviderNetworksFormat = 1;
 /// JSON with what the provider must know about the configuration's switches and physical networks.
-std::string provider_networks(const Desired& desired);
+/// `with_digests` adds one for each switch, of its rows that those of the provider depend on.
+std::string provider_networks(const Desired& desired, bool with_digests = false);
 
 /// What `kiln apply` writes to the provider's nodes.
 ProviderFiles provider_files(const Desired& desired);

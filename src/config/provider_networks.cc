@@ -11,7 +11,9 @@
 #include "catalog/catalog.h"
 #include "config/provider_files.h"
 #include "config/sugar/wiring.h"
+#include "model/bgp.h"
 #include "network/host_settings.h"
+#include "network/ports.h"
 #include "network/provider_gateways.h"
 
 namespace kiln::config {
@@ -91,7 +93,7 @@ nlohmann::json declared_subnet(const RowSpec& on, const Prefix& network, const s
 
 }  // namespace
 
-std::string provider_networks(const Desired& desired) {
+std::string provider_networks(const Desired& desired, bool with_digests) {
   using Json = nlohmann::json;
   const Json physnets = network::nodes_by_physnet(desired);
   const network::Model model(desired);
@@ -111,16 +113,20 @@ std::string provider_networks(const Desired& desired) {
             .value_or(network::kEthernetMtu);
     std::set<Prefix> subnets = subnets_of(model, on);
     for (const auto& [network, set] : imported) subnets.insert(network);
+    Json rows = Json::array();
+    for (const network::Row* port : model.localnets_of(model.at(on))) rows.push_back(physnet_of(*port));
     for (const Prefix& network : subnets) {
       const RowSpec* dhcp = declared_dhcp(desired, on, network);
       declared["subnets"].push_back(declared_subnet(on, network, declared_gateway(model, on, network),
                                                     dhcp != nullptr,
                                                     declared_ipv6_mode(on, network, imported)));
       if (dhcp != nullptr) declared["dhcp_marks"][cidr_text(network)] = mark_of(*dhcp);
+      if (dhcp != nullptr && with_digests) rows.emplace_back(std::get<TextMap>(dhcp->at("options")));
       for (auto ip = services.lower_bound(network.address); ip != services.end() && network.contains(*ip);
            ++ip)
         declared["reserved"].push_back(ip->text());
     }
+    if (with_digests) declared["digest"] = stable_number(rows.dump());
   }
   return Json{{"format", kProviderNetworksFormat}, {"networks", networks}, {"physnets", physnets}}.dump(1) +
          '\n';

@@ -15,7 +15,6 @@
 #include "engine/observation/addresses.h"
 #include "engine/observation/defaults.h"
 #include "engine/observation/settle.h"
-#include "engine/provider/rows.h"
 #include "health/host_checks.h"
 #include "health/live_network.h"
 #include "health/live_vips.h"
@@ -24,6 +23,7 @@
 #include "model/silence.h"
 #include "network/rules.h"
 #include "planner/planner.h"
+#include "planner/provider_objects.h"
 #include "resources/central/trace.h"
 #include "resources/host/mark.h"
 #include "resources/nb/rows.h"
@@ -198,7 +198,7 @@ const std::vector<DoctorCheck>& doctor_checks() {
        [](P p) { return !engine::CheckRecord::in(p.facts(), p.desired()).checks.empty(); }},
       {"other-software", judge_other_software, [](P p) { return !p.desired().nodes.empty(); }, true},
       {"overrides", judge_overrides, [](P p) { return p.desired().mode() != Mode::chassis; }, true},
-      {"provider-rows", judge_provider_rows, [](P p) { return engine::has_provider_rows(p.facts()); }}};
+      {"provider-rows", judge_provider_rows, [](P p) { return planner::has_provider_rows(p.facts()); }}};
   return kChecks;
 }
 

@@ -44,6 +44,7 @@ struct RunOptions {
   std::vector<std::string> allowed_losses;  ///< patterns for the subjects of the losses that are accepted
   bool destroys = false;                    ///< `kiln destroy`, which the ports of the provider do not stop
   bool keeps_leftover_flows = false;        ///< of nodes that are already drained; only a person deletes them
+  bool leaves_upgrades = false;  ///< other builds of kiln on the nodes, and the provider's earlier rows, stay
 };
 
 /// What the local journal and git say about earlier runs. The engine reads it before it plans.

@@ -10,6 +10,8 @@ namespace kiln::planner {
 /// How many resources a thread takes at a time.
 inline constexpr std::size_t kResourcesPerGrain = 128;
 
+Change change_of(const resources::Resource& resource, const Facts& facts);
+
 /// What has to happen to each resource of a graph. Those that are as wanted, which may be 100,000, share one
 /// Change with Verb::none and no id, which nobody alters.
 class Changes {

@@ -64,6 +64,8 @@ struct Compare {
   }
 };
 
+}  // namespace
+
 Change change_of(const resources::Resource& resource, const Facts& facts) {
   Change change;
   change.id = resource.id();
@@ -73,8 +75,6 @@ Change change_of(const resources::Resource& resource, const Facts& facts) {
   if (change.verb != Verb::none) change.shorthand = resource.shorthand();
   return change;
 }
-
-}  // namespace
 
 Changes::Changes(const ResourceGraph& graph, const Facts& facts) : places_(graph.resources.size()) {
   changes_.resize(size() + 1);

@@ -16,6 +16,7 @@
 #include "model/certified.h"
 #include "network/losses/losses.h"
 #include "planner/chassis_rollout.h"
+#include "planner/provider_objects.h"
 #include "planner/rolled_out.h"
 #include "resources/central/client_reset.h"
 #include "resources/daemon_status.h"
@@ -27,7 +28,9 @@
 #include "resources/ovs/unwanted_bridge.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/ovs/unwanted_workload.h"
+#include "resources/provider/gateways.h"
 #include "resources/provider/object_name.h"
+#include "resources/provider/provider.h"
 #include "resources/rows/hold.h"
 
 namespace kiln::planner {
@@ -279,11 +282,13 @@ network::Losses compare_with_live(const Plan& plan, const resources::Context& co
     add_unconfigured_bindings(context, rows.model(), found.all);
   add_separated_chassis(plan, context, found.all);
   add_host_addresses(plan, context, found.all);
+  if (!context.options.destroys)
+    std::ranges::move(stranded_addresses(context, rows.model()), std::back_inserter(found.all));
   const bool refuses = context.desired.safety.refuses_losses() && !context.options.destroys;
   for (Loss& loss : found.all)
     loss.status = is_accepted(context.options.allowed_losses, loss.subject) ? Loss::Status::accepted
                   : refuses                                                 ? Loss::Status::refused
-                                                                            : Loss::Status::reported;
+                                                                            : loss.status;
   return found;
 }
 
@@ -331,7 +336,8 @@ HeldChanges all_row_changes(const Plan& plan, const std::string& why) {
   HeldChanges held;
   for (const Change& change : plan.changes)
     if (change.verb != Verb::defer && (catalog::find_row_kind(change.id.kind) != nullptr ||
-                                       change.id.kind == resources::kGlobalOptionsKind))
+                                       change.id.kind == resources::kGlobalOptionsKind ||
+                                       change.id.kind == resources::kProviderObjectsKind))
       held.emplace(change.id, Hindrance(Reason::harmful, why));
   return held;
 }
@@ -364,8 +370,11 @@ PlanLosses losses_of(const Plan& plan, const resources::Context& context, const 
     const std::string advice =
         is_optional ? "; to do it anyway, add" + options_to_accept({harm.subject}) : "";
     std::vector<ResourceId> held = changes_of_rows(plan, harm.rows);
-    if (const ResourceId chassis = resources::chassis_id(harm.node); change_made_to(plan, chassis) != nullptr)
-      held.push_back(chassis);
+    held.push_back(resources::chassis_id(harm.node));
+    if (std::ranges::count(harm.rows, network::Manager::provider, &network::Row::manager) > 0)
+      held.insert(held.end(), {resources::provider_gateways_id(context.desired.cluster.name),
+                               resources::provider_rows_id(context.desired.cluster.name)});
+    std::erase_if(held, [&](const ResourceId& id) { return change_made_to(plan, id) == nullptr; });
     for (auto [one, end] = interrupting.equal_range(harm.carrier); one != end; ++one)
       held.push_back(one->second);
     for (const ResourceId& id : held)
@@ -404,6 +413,7 @@ bool needs_bindings(const Plan& plan, const Desired& desired) {
                          change.id.kind == catalog::logical_router_port().name;
     return (is_chassis_part(change.id) && change.verb != Verb::create && change.verb != Verb::defer) ||
            change.id.kind == resources::kContentsKind ||
+           (change.id.kind == resources::kProviderObjectsKind && change.verb == Verb::update) ||
            (is_port && (change.verb == Verb::remove || change.verb == Verb::update));
   });
 }

@@ -16,6 +16,7 @@
 #include "planner/compose.h"
 #include "planner/forecast.h"
 #include "planner/protection.h"
+#include "planner/provider_objects.h"
 #include "planner/purge.h"
 #include "planner/security_order.h"
 #include "resources/bgp/bgp.h"
@@ -187,9 +188,10 @@ Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& r
   const resources::Placement placement = resources::place(desired, facts, problems);
   // Every node's services are known; who is central stays central.
   resources::ResourcesToPlan made = resources::make_resources_to_plan(desired, placement, facts);
-  std::vector<std::string> of_pauses = warnings_of_pauses(desired, made);
   // Every wanted thing is a resource, and so is everything of ours that is no longer wanted.
   const resources::Context context(desired, placement, facts);
+  add_provider_objects(context, made.resources, random);
+  std::vector<std::string> of_pauses = warnings_of_pauses(desired, made);
   const std::map<HostName, std::string> silent = silent_nodes(desired, facts);
   const auto why_not = [&](const Change& change) -> std::optional<Hindrance> {
     // Of a host that is half known what is seen as missing may be there.

@@ -14,8 +14,10 @@
 #include "planner/gateways/protection.h"
 #include "planner/migration.h"
 #include "planner/planner.h"
+#include "planner/provider_objects.h"
 #include "resources/ids.h"
 #include "resources/nb/deployment.h"
+#include "resources/provider/provider.h"
 #include "resources/resources.h"
 
 namespace kiln::planner {
@@ -70,7 +72,10 @@ class Judge {
       for (const ResourceId& resource : step.resources) steps_of_[resource].push_back(&step);
     silent_ = silent_nodes(desired, facts);
     std::vector<std::string> problems;
-    resources_ = resources::make_resources(desired, resources::place(desired, facts, problems), facts);
+    const resources::Placement placement = resources::place(desired, facts, problems);
+    resources_ = resources::make_resources(desired, placement, facts);
+    if (plan.find_change(resources::provider_rows_id(plan.cluster)) != nullptr)
+      add_provider_objects({desired, placement, facts}, resources_, random);
     for (const auto& resource : resources_) by_id_[resource->id()] = resource.get();
     for (Change& change : diff(resources_, facts)) now_[change.id] = std::move(change);
     if (!forget_databases(plan)) return;

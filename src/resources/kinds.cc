@@ -379,6 +379,15 @@ std::vector<Kind> kinds_by_hand() {
        .holds = "The `HA_Chassis` rows of the provider's gateways.",
        .make = make_provider_gateways,
        .majority = Majority::northbound},
+      {.name = "provider-objects",
+       .ids = "provider-objects/CLUSTER",
+       .what = "What the network provider knows of the configured switches, and the rows of its objects that "
+               "change with those switches, with `[provider]` or with a new release of kiln.",
+       .from = "`[switches.NAME]`, `[provider]`",
+       .holds = "The provider's settings in a row of `DNS`; the rows of its objects.",
+       .make = [](const Context&, Resources&) {},  // the planner adds it, after all others
+       .no_loss = any,
+       .majority = Majority::northbound},
       {.name = "provider",
        .ids = "provider/NODE",
        .what = "The network provider, `kiln serve`. The providers of several nodes restart one at a time.",

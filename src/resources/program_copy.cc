@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "base/text.h"
@@ -29,6 +31,33 @@ std::vector<Action> program_copy_actions(const std::string& directory,
   for (const auto& [path, digest] : digests)
     if (path.starts_with(directory + '/')) actions.emplace_back(RemoveFile{path});
   return actions;
+}
+
+ProgramCopy::ProgramCopy(const std::string& directory, const std::map<std::string, std::string>& digests,
+                         const TextSeen* program, bool leaves_upgrade)
+    : actions(program_copy_actions(directory, digests, program)) {
+  const auto has = [&](const std::string& path) {
+    return digests.contains(path) && !digests.at(path).empty();
+  };
+  const auto copies_kiln = [&](const Action& action) {
+    const auto* const copy = std::get_if<CopyFile>(&action);
+    return copy != nullptr && copy->path == directory + "/kiln";
+  };
+  is_another_build =
+      has(directory + "/kiln") && has(directory + "/ld.so") && std::ranges::any_of(actions, copies_kiln);
+  if (!is_another_build || !leaves_upgrade) return;
+  actions.clear();
+  is_another_build = false;
+}
+
+void ProgramCopy::add_seen(State& state) const {
+  state[kProgramAttribute] = std::string(actions.empty() ? "current" : "differs");
+  if (is_another_build) state[kBuildAttribute] = std::string("another build of kiln");
+}
+
+bool only_replaces_build(const Change& change) {
+  return change.attributes.size() == 2 && change.touches(kProgramAttribute) &&
+         change.touches(kBuildAttribute);
 }
 
 }  // namespace kiln::resources

@@ -2,11 +2,11 @@
 
 #include <memory>
 #include <utility>
-#include <vector>
 
 #include "serve/http_server.h"
 #include "serve/service.h"
 #include "serve/settings_keeper.h"
+#include "transport/remote_transport.h"
 
 namespace kiln::serve {
 
@@ -22,16 +22,10 @@ Result<Settings> settings_of(const Configuration& configuration) {
 
 Result<> run_provider(const Configuration& configuration,
                       const std::function<std::optional<Configuration>()>& reload,
-                      const RemoteSpec& northbound, Secrets secrets, const Observers& observers) {
+                      const RemoteSpec& northbound, const RemoteSpec& southbound, Secrets secrets,
+                      const Observers& observers) {
   KILN_TRY_ASSIGN(const Settings settings, settings_of(configuration));
-  std::vector<ovsdb::Remote> remotes;
-  for (const std::string& remote : northbound.remotes) {
-    KILN_TRY_ASSIGN(remotes.emplace_back(), ovsdb::Remote::parse(remote));
-  }
-  Northbound database(settings, std::move(remotes),
-                      {.private_key = northbound.private_key,
-                       .certificate = northbound.certificate,
-                       .ca_cert = northbound.ca_cert},
+  Northbound database(settings, transport::parsed_remotes(northbound), transport::tls_files_of(northbound),
                       observers.log);
   KILN_TRY(database.start());
   Accounts accounts;
@@ -48,7 +42,7 @@ Result<> run_provider(const Configuration& configuration,
     if (!next) observers.log(next.error().text());
     return next ? std::optional(std::move(*next)) : std::nullopt;
   };
-  SettingsKeeper keeper(database, reloaded, observers.log);
+  SettingsKeeper keeper(database, southbound, reloaded, observers.log);
   // A second server that cannot listen must not change any row.
   return run_http_server(settings.provider, service, observers.log, [&] {
     keeper.start();

@@ -34,9 +34,10 @@ struct Configuration {
 };
 
 /// Serves from this northbound database until SIGTERM or SIGINT. `reload` is called several times a second
-/// from one thread, and returns the configuration once after each change.
+/// from one thread, and returns the configuration once after each change. `southbound` may have no remotes.
 Result<> run_provider(const Configuration& configuration,
                       const std::function<std::optional<Configuration>()>& reload,
-                      const RemoteSpec& northbound, Secrets secrets, const Observers& observers);
+                      const RemoteSpec& northbound, const RemoteSpec& southbound, Secrets secrets,
+                      const Observers& observers);
 
 }  // namespace kiln::serve

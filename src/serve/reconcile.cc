@@ -84,8 +84,7 @@ class Reconciler {
                             .id = shown.second,
                             .name = object == nullptr ? "" : text(object->doc, "name"),
                             .changes = changes.describe(store_),
-                            .obstacle = changes.obstacle,
-                            .is_outdated = only_adds_router_replies(store_, owner, changes)});
+                            .obstacle = changes.obstacle});
     plan_.add(std::move(changes));
   }
 
@@ -101,6 +100,17 @@ class Reconciler {
 
 Outcome<Reconciliation> reconcile(const Store& store) {
   return Reconciler(store).run();
+}
+
+Outcome<Reconciliation> reconcile_with_current_defaults(Store& store) {
+  if (store.settings().defaults >= kCurrentDefaults) return reconcile(store);
+  KILN_TRY_ASSIGN(const Reconciliation earlier, reconcile(store));
+  std::set<std::string> damaged;
+  for (const Difference& one : earlier.differences) damaged.insert(one.id);
+  store.use_current_defaults();
+  KILN_TRY_ASSIGN(Reconciliation found, reconcile(store));
+  for (Difference& one : found.differences) one.is_outdated = !damaged.contains(one.id);
+  return found;
 }
 
 }  // namespace kiln::serve

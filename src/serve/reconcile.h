@@ -26,13 +26,14 @@ struct Difference {
 
 struct Reconciliation {
   std::vector<Difference> differences;
-  ovsdb::Transaction transaction;
+  ovsdb::Transaction transaction;  ///< empty if nothing can be corrected
   bool replaces_settings = false;  ///< the servers write rows by another configuration
-  ///< empty if nothing can be corrected
 };
 
 /// The objects of oVirt's provider that were never changed have no record, so their rows cannot differ. An
 /// object whose record is not valid keeps all its rows.
 Outcome<Reconciliation> reconcile(const Store& store);
+/// Also brings the rows of an earlier release up to this one, and marks the objects that need nothing else.
+Outcome<Reconciliation> reconcile_with_current_defaults(Store& store);
 
 }  // namespace kiln::serve

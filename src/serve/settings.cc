@@ -6,6 +6,7 @@
 #include "base/address_pool.h"
 #include "config/provider_files.h"
 #include "network/host_settings.h"
+#include "serve/applied.h"
 #include "serve/networking/pools.h"
 
 namespace kiln::serve {
@@ -49,7 +50,8 @@ Result<Settings> Settings::from(const ProviderSpec& provider, const std::string&
   if (settings.is_ovirt && !defaults.places.has("port-security"))
     settings.provider.defaults.port_security = false;
   if (Json all = Json::parse(networks, nullptr, false); all.is_object()) {
-    all.update({{"compat", provider.compat},
+    all.update({{kDefaultsKey, kCurrentDefaults},
+                {"compat", provider.compat},
                 {"gateway_nodes", provider.gateway_nodes},
                 {"zones", network::ProviderGateways::of(provider, {}).by_zone},
                 {"requested_chassis", provider.requested_chassis},
@@ -68,6 +70,7 @@ std::optional<Settings> Settings::with_shared(const std::string& other) const {
   if (member(all, "format") != config::kProviderNetworksFormat) return std::nullopt;
   Settings settings = *this;
   settings.shared = other;
+  settings.defaults = number(all, kDefaultsKey, kFirstDefaults + 1);  // the second release stated none
   settings.declared.clear();
   for (const auto& [mark, network] : member(all, "networks").items())
     settings.declared[mark] = declared_network(network);

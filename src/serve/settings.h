@@ -45,6 +45,8 @@ struct Settings {
   static Result<Settings> from(const ProviderSpec& provider, const std::string& networks);
   /// These settings with the `shared` part of others. Nothing if that is from a newer kiln.
   std::optional<Settings> with_shared(const std::string& other) const;
+  /// The first release wrote the same rows in both modes.
+  bool writes_like_ovirt() const { return is_ovirt && defaults > kFirstDefaults; }
   int default_mtu(bool is_physical) const;
   int max_mtu() const { return provider.limits.max_mtu.value_or(is_ovirt ? 65535 : 9000); }
 };

@@ -11,6 +11,7 @@
 
 #include "base/text.h"
 #include "base/visible_text.h"
+#include "serve/gateway_guard.h"
 #include "serve/identity/secrets.h"
 #include "serve/reconcile.h"
 
@@ -32,16 +33,16 @@ bool is_outdated(const Store& store) {
 }
 
 bool has_other_settings(const Store& store) {
-  return store.published() && store.published()->text != store.own_settings().shared;
+  return store.published() && store.published()->text != store.proposal();
 }
 
 Outcome<Answer> publish_settings(const Draft& draft) {
   const Store& store = draft.store();
-  const bool has_rows = std::ranges::any_of(all_resources(), [&](const Resource& resource) {
-    return resource.is_collection() &&
-           !store.marked_with_prefix(resource.kind, mark_for(resource.type, "")).empty();
-  });
-  if (store.published() ? !has_other_settings(store) || is_outdated(store) : !has_rows) return Answer{};
+  const std::optional<PublishedSettings>& published = store.published();
+  if (published ? is_outdated(store) ||
+                      (!has_other_settings(store) && store.own_settings().written <= published->written)
+                : !has_objects(store) && store.settings().declared.empty())
+    return Answer{};
   return Answer{.response = {}, .transaction = {store.publication(true)}};
 }
 
@@ -59,13 +60,16 @@ void log_differences(const std::vector<Difference>& differences, const Log& log)
 
 }  // namespace
 
-SettingsKeeper::SettingsKeeper(Northbound& northbound, std::function<std::optional<Settings>()> reload,
-                               Log log)
-    : northbound_(northbound), reload_(std::move(reload)), log_(std::move(log)) {}
+SettingsKeeper::SettingsKeeper(Northbound& northbound, RemoteSpec southbound,
+                               std::function<std::optional<Settings>()> reload, Log log)
+    : northbound_(northbound),
+      southbound_(std::move(southbound)),
+      reload_(std::move(reload)),
+      log_(std::move(log)) {}
 
 void SettingsKeeper::start() {
   northbound_.exclusively([&](Store& store, ovsdb::Replica& replica) {
-    replica.hold_lock(lock_of_settings(store.own_settings().shared));
+    replica.hold_lock(lock_of_settings(store.proposal()));
     dhcp_changes_ = store.declared_dhcp_changes();
     if (is_outdated(store) && has_other_settings(store))
       log_("the other servers have a newer configuration, so this one follows it; run `kiln apply`");
@@ -74,13 +78,28 @@ void SettingsKeeper::start() {
   thread_ = std::jthread([this](const std::stop_token& stop) { keep(stop); });
 }
 
+void SettingsKeeper::keep_working_gateways() {
+  northbound_.exclusively([&](const Store& store, const ovsdb::Replica& /*replica*/) {
+    const std::string why = is_outdated(store) ? "" : why_gateways_stay(store, southbound_);
+    if (why.empty()) return;
+    log_(visible_text("keeping the previous gateway nodes: " + why));
+    // Without any nodes, the gateways stay as they are.
+    const Settings& own = store.own_settings();
+    const PublishedSettings kept = PublishedSettings{.text = own.shared}.with_gateways(
+        store.published() ? store.settings().gateways : network::ProviderGateways());
+    northbound_.replace_settings(own.with_shared(kept.text).value_or(own));
+  });
+}
+
 Outcome<> SettingsKeeper::publish_and_reconcile() {
+  if (must_publish_) keep_working_gateways();
   if (must_publish_) KILN_TRY(northbound_.write(guarded(publish_settings)));
   must_publish_ = false;
   std::vector<Difference> differences;
   KILN_TRY(northbound_.write(guarded([&](const Draft& draft) -> Outcome<Answer> {
     KILN_TRY_ASSIGN(Reconciliation found, reconcile(draft.store()));
     differences = std::move(found.differences);
+    settings_changes_ = draft.store().settings_changes();
     return Answer{.response = {}, .transaction = std::move(found.transaction)};
   })));
   log_differences(differences, log_);
@@ -106,13 +125,16 @@ bool SettingsKeeper::is_abandoned() {
   return abandoned_since_ && now >= *abandoned_since_ + kAbandonedAfter;
 }
 
-/// `kiln apply` may write them after this server has read the configuration.
-bool SettingsKeeper::has_new_dhcp_rows() {
-  const std::size_t known = dhcp_changes_;
-  northbound_.exclusively([&](const Store& store, const ovsdb::Replica& /*replica*/) {
-    dhcp_changes_ = store.declared_dhcp_changes();
+void SettingsKeeper::follow_database() {
+  northbound_.exclusively([&](const Store& store, ovsdb::Replica& replica) {
+    replica.hold_lock(lock_of_settings(store.proposal()));
+    const Instant now = std::chrono::steady_clock::now();
+    // An apply corrects the ports that use these rows. This is for one that was interrupted.
+    if (std::exchange(dhcp_changes_, store.declared_dhcp_changes()) != store.declared_dhcp_changes())
+      due_ = now + kAbandonedAfter;
+    // A request may have overtaken the plan of an apply.
+    if (settings_changes_.exchange(store.settings_changes()) != store.settings_changes()) due_ = now;
   });
-  return dhcp_changes_ != known;
 }
 
 void SettingsKeeper::keep(const std::stop_token& stop) {
@@ -123,13 +145,12 @@ void SettingsKeeper::keep(const std::stop_token& stop) {
     std::optional<Settings> changed = reload_ ? reload_() : std::nullopt;
     const bool is_needed = changed || (!due_ && is_abandoned());
     if (changed)
-      northbound_.exclusively([&](Store& /*store*/, ovsdb::Replica& replica) {
-        replica.hold_lock(lock_of_settings(changed->shared));
+      northbound_.exclusively([&](const Store& /*store*/, const ovsdb::Replica& /*replica*/) {
         northbound_.replace_settings(std::move(*changed));
       });
     must_publish_ = must_publish_ || is_needed;
-    if (has_new_dhcp_rows() || is_needed || (due_ && std::chrono::steady_clock::now() >= *due_))
-      try_to_reconcile();
+    follow_database();
+    if (is_needed || (due_ && std::chrono::steady_clock::now() >= *due_)) try_to_reconcile();
   }
 }
 

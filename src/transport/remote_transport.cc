@@ -22,13 +22,6 @@ constexpr int kLeaderChanges = 3;
 /// How long an open connection may take to confirm that it still leads to the leader.
 constexpr Duration kConfirmTimeout{10000};
 
-std::vector<ovsdb::Remote> parsed_remotes(const RemoteSpec& spec) {
-  std::vector<ovsdb::Remote> remotes;
-  for (const std::string& text : spec.remotes)
-    if (const auto remote = ovsdb::Remote::parse(text)) remotes.push_back(*remote);
-  return remotes;
-}
-
 /// ovsdb-server answers a write on a read-only connection with "not allowed".
 Error explain_refusal(Error error) {
   if (error.code() != ErrorCode::denied) return error;
@@ -46,8 +39,7 @@ struct RemoteDatabase {
   RemoteDatabase(Database which, const Desired& desired)
       : name(schema_name(which)),
         remotes(parsed_remotes(desired.remote(which))),
-        tls{desired.remote(which).private_key, desired.remote(which).certificate,
-            desired.remote(which).ca_cert},
+        tls(tls_files_of(desired.remote(which))),
         finder(remotes, tls, name),
         rows{{}, {which, [this](Duration timeout) { return finder.connect(timeout); }, desired.key_scope()}},
         lease{{},
@@ -234,6 +226,17 @@ class RemoteTransport : public Through {
 };
 
 }  // namespace
+
+std::vector<ovsdb::Remote> parsed_remotes(const RemoteSpec& spec) {
+  std::vector<ovsdb::Remote> remotes;
+  for (const std::string& text : spec.remotes)
+    if (const auto remote = ovsdb::Remote::parse(text)) remotes.push_back(*remote);
+  return remotes;
+}
+
+ovsdb::TlsFiles tls_files_of(const RemoteSpec& spec) {
+  return {spec.private_key, spec.certificate, spec.ca_cert};
+}
 
 std::unique_ptr<Transport> with_remote_databases(std::unique_ptr<Transport> hosts, const Desired& desired,
                                                  FileIo& files) {

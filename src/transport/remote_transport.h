@@ -1,12 +1,18 @@
 #pragma once
 
 #include <memory>
+#include <vector>
 
 #include "base/seams.h"
 #include "model/spec.h"
+#include "ovsdb/remote.h"
 #include "transport/transport.h"
 
 namespace kiln::transport {
+
+/// The loader has checked them.
+std::vector<ovsdb::Remote> parsed_remotes(const RemoteSpec& spec);
+ovsdb::TlsFiles tls_files_of(const RemoteSpec& spec);
 
 /// Adds the databases of [northbound] and [southbound] to a transport. `files` must outlive the result.
 ///

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/observation/pending.h"
 #include "fault/story.h"
 #include "resources/ids.h"
 
@@ -46,6 +47,28 @@ TEST(Provider, IsNotRestartedWhileItIsTheOnlyOneThatAnswers) {
 TEST(Provider, StaysUntilItsSuccessorAnswers) {
   EXPECT_EQ(unit_on_n5_after(with_providers({"n5"}, ""), with_providers({"n4"}, "")).active, "active");
   EXPECT_EQ(unit_on_n5_after(with_providers({"n5"}, ""), with_providers({"n3"}, "")).active, "inactive");
+}
+
+TEST(Provider, AnotherBuildIsAnUpgradeThatTheWatcherLeaves) {
+  const RunInput desired = with_providers({"n3"}, "");
+  Lab lab(desired, FakeCluster(desired, 1));
+  EXPECT_THAT(run_again(lab), testing::IsEmpty());
+  const std::string program = std::string(kProviderProgramDirectory) + "/kiln";
+  FakeHost& host = lab.cluster.host("n3");
+  host.files[program].content = std::string(64, 'b');
+  host.files[std::string(kProviderProgramDirectory) + "/ld.so"] = host.files[program];
+  host.units[kUnit].active = "inactive";
+  lab.desired.options.leaves_upgrades = true;
+  EXPECT_THAT(run_again(lab), testing::IsEmpty());
+  EXPECT_EQ(lab.cluster.host("n3").units[kUnit].active, "active");
+  EXPECT_EQ(lab.cluster.host("n3").files[program].content, std::string(64, 'b'));
+
+  lab.desired.options.leaves_upgrades = false;
+  const engine::Pending pending = engine::pending(lab.desired, lab.plan().facts, lab.cluster.random());
+  EXPECT_THAT(pending.changes, testing::IsEmpty());
+  EXPECT_THAT(pending.outdated, testing::HasSubstr("another build of kiln is installed on n3"));
+  EXPECT_THAT(run_again(lab), testing::IsEmpty());
+  EXPECT_EQ(lab.cluster.host("n3").files[program].content, std::string(64, 'a'));
 }
 
 /// These nodes have the physical network `public`, which makes them the gateway nodes.

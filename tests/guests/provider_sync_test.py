@@ -15,7 +15,7 @@ def configuration(*gateways):
 class Upgrade(unittest.TestCase):
     releases = ("25.03",)
 
-    def test_a_server_corrects_the_rows_and_no_connection_is_lost(self):
+    def test_a_sync_corrects_the_rows_and_no_connection_is_lost(self):
         objects = json.loads((SAMPLE / "objects.json").read_text())["objects"]
         floating, = objects["floatingips"].values()
         bed = self.enterContext(Testbed(configuration("sandbox"), chassis=("n1", "sandbox"), northbound=SAMPLE / "OVN_Northbound.db"))
@@ -24,11 +24,11 @@ class Upgrade(unittest.TestCase):
         client = bed.outside.host("198.51.100.7")
         connections = [Connection(client, floating["floating_ip_address"], "tcp", 80), Connection(guest, client.ip4, "tcp", 443)]
         streams = bed.hold(connections)
-        self.assertIn("gateway_mtu", bed.kiln("provider", "sync", "--check", check=False).stdout)
         with bed.keeping_busy(streams):
             self.enterContext(Provider(bed))
+            self.assertIn("gateway_mtu", bed.kiln("provider", "sync", "--auto-approve").stdout)
             bed.settle()
-        bed.kiln("provider", "sync", "--check")
+        self.assertIn("No changes", bed.kiln("provider", "sync", "--check").stdout)
         self.assertEqual([outcome for outcome in bed.check(streams) if not outcome] + bed.failures(connections), [])
         self.assertEqual(guest.renew(), "RENEW")
 
@@ -49,6 +49,9 @@ class Gateways(unittest.TestCase):
         self.assertEqual(json.loads(bed.kiln("status", "--json").stdout)["routers"][0]["chassis"], "n1")
 
         bed.write(configuration("gone"))
+        wait_for(lambda: "keeping the previous gateway nodes" in api.log.read_text(), api.log.read_text)
+        self.assertEqual(bed.failures(incoming), [])
+        bed.kiln("provider", "sync", "--auto-approve", "--allow-loss", "router/edge")
         wait_for(lambda: api.show("floatingip", floating)["status"] == "DOWN", "the floating IP to be down")
         self.assertNotEqual(api.show("router", router)["status"], "ACTIVE")
         for command in ("plan", "status", "doctor"):
@@ -57,5 +60,9 @@ class Gateways(unittest.TestCase):
         bed.write(configuration("n2"))
         wait_for(lambda: api.show("floatingip", floating)["status"] == "ACTIVE", "the floating IP to be active")
         bed.settle()
-        bed.chassis["n1"].power_off()
+        self.assertEqual(bed.failures(incoming), [])
+
+        bed.write(configuration("n1"))
+        wait_for(lambda: json.loads(bed.kiln("status", "--json", check=False).stdout)["routers"][0]["chassis"] == "n1", "the gateway to move")
+        bed.settle()
         self.assertEqual(bed.failures(incoming), [])

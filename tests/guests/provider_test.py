@@ -56,3 +56,24 @@ class Defaults(unittest.TestCase):
         router, = self.bed.rows("Logical_Router")
         self.assertEqual(router["options"], {"always_learn_from_arp_request": "false", "mac_binding_age_threshold": "600",
                                              "mcast_relay": "true"})
+
+
+class MixedMtus(unittest.TestCase):
+    releases = ("25.03",)
+
+    def test_full_packets_reach_the_vlan_and_senders_to_the_overlay_learn_its_mtu(self):
+        bed = self.enterContext(Testbed(CONFIGURATION))
+        api = self.enterContext(Provider(bed))
+        outer = api.public_subnet()
+        router, group = api.router(outer), api.group({})
+        vlan = api.create("network", **{"provider:network_type": "vlan", "provider:physical_network": "public", "provider:segmentation_id": 20})
+        ports = [api.port(subnet, security_groups=[group])["id"]
+                 for subnet in (api.subnet("10.0.2.0/24", vlan, router), api.subnet("10.0.1.0/24", router=router))]
+        large, small = (api.create("floatingip", floating_network_id=outer["network_id"], port_id=port)["floating_ip_address"] for port in ports)
+        server, _ = bed.boot(*ports, chassis="n1")
+        client = bed.outside.host("198.51.100.91")
+        self.assertEqual(bed.failures([Connection(client, address, "icmp", size=56) for address in (large, small)]), [])
+        self.assertIn("(mtu = 1400)", client.run("ping", "-nc1", "-w5", "-Mdo", "-s1472", small, check=False).stdout)
+        # As behind a firewall that drops ICMP, the client never lowers its packet size.
+        client.run("ip", "route", "change", *client.run("ip", "route", "show", "default").stdout.split(), "mtu", "lock", 1500)
+        self.assertEqual(bed.failures([Connection(client, large, "tcp", 443), Connection(server, client.ip4, "tcp", 443)]), [])

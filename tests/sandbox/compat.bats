@@ -46,6 +46,9 @@ addresses() {
 lacks_only_defaults() { # [ARGUMENT…]
   kiln plan --json "$@" | python3 -c 'import json, sys
 for change in json.load(sys.stdin)["changes"]:
+    if change["resource"].startswith("provider-objects/"):
+        assert any(each["path"] == "defaults" for each in change["attributes"]), change
+        continue
     options = all(each["path"].startswith("options:") and each["from"] is None for each in change["attributes"])
     parts = ("/no-resolver.", "/inbound.spoofed", "/ingress.router-replies", "/dns-bypass.", "address-set/dns_bypass.")
     acl = any(part in change["resource"] for part in parts)
@@ -86,15 +89,43 @@ provider_sample() { "$root/tests/compat/provider_sample.py" "$1" "$samples/exter
   run -1 ovn-nbctl get DNS "$sequence" external_ids:kiln-api-waiting
 }
 
-@test "the provider corrects the rows of an earlier release when it starts" {
-  sample_database external/OVN_Northbound.db
-  dhcp_acls() { ovn-nbctl --bare --columns=match list ACL | grep "$1" | grep -c 'udp.dst == 67'; }
-  run -1 dhcp_acls '^(('
-  run -2 kiln provider sync --check
+# The rows of the sample are no problem, and stay until COMMAND brings them up to date.
+is_upgraded_by() { # COMMAND…
+  map_physnet public
+  ovn-nbctl --timeout 60 --wait=hv sync
+  api_rows() { ovn-nbctl list ACL -- --columns=options list Logical_Router -- --columns=options list Logical_Router_Port; }
+  before=$(api_rows)
   serve --auth none
-  [ "$(dhcp_acls '^inport.*255.255.255.255')" = "$(ovn-nbctl --bare --columns=name list Port_Group | grep -c .)" ]
-  dhcp_acls '^(('
-  kiln provider sync --check
+  [ "$(api_rows)" = "$before" ]
+  run -0 kiln status
+  shows "rows of an earlier release"
+  run -0 kiln provider sync --check
+  shows "icmp4.type == {0, 3, 11}"
+  # Damage is a problem all the same, and a server repairs only that.
+  ovn-nbctl clear Logical_Router "$(ovn-nbctl --bare --columns=_uuid list Logical_Router)" nat
+  run -1 kiln status
+  run -2 kiln provider sync --check
+  end_servers
+  serve --auth none
+  grep -q '^corrected router .*create NAT' "$log"
+  [ "$(api_rows)" = "$before" ]
+  run -0 kiln "$@" --auto-approve
+  shows "security_group web*icmp4.type == {0, 3, 11}"
+  run -0 kiln provider sync
+  shows "No changes"
+}
+
+@test "the provider's rows of an earlier release wait for a sync" {
+  sample_database external/OVN_Northbound.db
+  is_upgraded_by provider sync
+  [ "$(ovn-nbctl --bare --columns=match list ACL | grep -c '^inport.*255.255.255.255')" = 2 ]
+}
+
+@test "be525148: the provider's rows wait for an apply" {
+  use_release be525148
+  sample_database external/OVN_Northbound.db
+  is_upgraded_by apply
+  assert_converged
 }
 
 @test "the provider reads the deployed list of networks" {
@@ -136,7 +167,7 @@ for change in json.load(sys.stdin)["changes"]:
 @test "be525148: an external database is understood, and the provider serves its objects and routes" {
   use_release be525148
   sample_database external/OVN_Northbound.db
-  run -0 kiln plan --detailed-exitcode
+  lacks_only_defaults
   # The rows depend on the notes about zones and bound ports.
   run -0 kiln provider sync --check
   serve
@@ -145,7 +176,7 @@ for change in json.load(sys.stdin)["changes"]:
   end_servers
   ovn-nbctl ls-del web
   run -0 kiln restore "$samples/external/backup" --db nb --name sample
-  run -0 kiln plan --detailed-exitcode
+  lacks_only_defaults
 }
 
 @test "be525148: the provider follows a change by oVirt's provider in a row that has its keys" {

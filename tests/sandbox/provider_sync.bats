@@ -93,7 +93,8 @@ set_gateways() { sed -i "s/^gateway-nodes = .*/gateway-nodes = [\"$1\"]/" "${2:-
   eventually 30 grep -q '^reloaded' "$log"
   run -0 apply
   [[ $output != *unmanaged* ]]
-  eventually 30 grep -q '^corrected port .*dhcpv4_options' "$log"
+  shows 'port *dhcpv4_options'
+  kiln provider sync --check
   ovn-nbctl acl-add "$(ovn-nbctl --bare --columns=name list Port_Group)" to-lport 2000 ip4 allow
   run ! kiln status
   shows 'security_group `default`*an unmanaged ACL allows'

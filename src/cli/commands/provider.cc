@@ -18,6 +18,7 @@
 #include "config/writing/toml_values.h"
 #include "engine/credentials/secret_source.h"
 #include "engine/provider/rows.h"
+#include "engine/safety/safeguards.h"
 #include "resources/provider/provider.h"
 #include "resources/resources.h"
 #include "serve/ovirt_engine.h"
@@ -231,6 +232,13 @@ ExitCode sync_provider(const Wanted& wanted, const Arguments& arguments, World& 
   if (!read)
     return screen.fail(ExitCode::failed, "cannot compare the rows: " + read.error().text(), kUnchanged);
   if (!*read || (*read)->differences.empty()) {
+    // New objects then get the rows of this release.
+    if (*read && !arguments.check)
+      if (const Result<> written = engine::correct_provider_rows(desired, std::move(**read), true,
+                                                                 session.seams(), session.limits());
+          !written)
+        return screen.fail(ExitCode::failed, "cannot update the settings: " + written.error().text(),
+                           "run `kiln provider sync` again");
     screen.result(*read ? "No changes. The rows of the network provider match its objects.\n"
                         : "No changes. The database has no objects of the network provider.\n");
     return ExitCode::done;
@@ -241,9 +249,9 @@ ExitCode sync_provider(const Wanted& wanted, const Arguments& arguments, World& 
     return static_cast<std::size_t>(std::ranges::count_if(found.differences, has));
   };
   const std::size_t stuck = count_with([](const serve::Difference& one) { return !one.obstacle.empty(); });
-  const std::string objects = count_of(
-      count_with([](const serve::Difference& one) { return !one.changes.empty(); }), "object", "objects");
-  if (!found.transaction.empty()) {
+  const std::size_t changed = count_with([](const serve::Difference& one) { return !one.changes.empty(); });
+  const std::string objects = count_of(changed, "object", "objects");
+  if (changed > 0) {
     const bool is_only_outdated = std::ranges::all_of(found.differences, &serve::Difference::is_outdated);
     if (arguments.check) return is_only_outdated ? ExitCode::done : ExitCode::pending;
     if (engine::needs_apply(desired, found))
@@ -253,6 +261,12 @@ ExitCode sync_provider(const Wanted& wanted, const Arguments& arguments, World& 
       screen.result(
           "The servers use another configuration. They will follow this one until they restart or reload.\n");
     Terminal terminal(wanted, arguments, world, screen);
+    const Result<Plan> judged = engine::judge_corrections(desired, found, session.seams(), session.limits());
+    screen.progress().clear_for_result();
+    if (!judged)
+      return screen.fail(ExitCode::failed, "cannot find the losses: " + judged.error().text(), kUnchanged);
+    if (const auto refusal = engine::check_losses(*judged)) return terminal.end(*refusal);
+    for (const Loss& loss : judged->losses) screen.result(visible_text("! " + loss.text()) + '\n');
     if (!arguments.auto_approve && !terminal.agrees_to("Correct the rows of " + objects + "? [y/N] "))
       return ExitCode::gate_closed;
     const Result<> written = engine::correct_provider_rows(desired, std::move(found), !arguments.auto_approve,
@@ -309,7 +323,7 @@ CommandSpec provider_command() {
               "`register` adds the provider to an oVirt engine, or updates the one with that name. It needs "
               "curl.\n\n"
               "`sync` shows the rows that differ from the provider's objects and this configuration, and "
-              "corrects them after approval. A server does the same when it starts.",
+              "corrects them after approval. It also brings the rows of an earlier release up to date.",
           .example = "kiln provider env --user admin",
           .takes_file = true,
           .options = {{"--user", "NAME", "the user of the provider (default: the first admin)", nullptr,
@@ -330,6 +344,7 @@ CommandSpec provider_command() {
                       {"--check", "", "sync: only show the differences, and exit with 2 if there are any",
                        &Arguments::check},
                       kAutoApprove,
+                      kAllowLoss,
                       kSandbox},
           .verbs = "env|register|sync",
           .run = run_provider_command};

@@ -159,11 +159,13 @@ Result<> serve_until_stopped(config::Loaded& loaded, const ProviderSpec& in_file
   KILN_TRY_ASSIGN(serve::Secrets secrets, provider_secrets(provider, world.files));
   std::optional<sandbox::TemporarySandbox> temporary;
   RemoteSpec northbound;
+  RemoteSpec southbound = desired.southbound;
   std::string variables;
   if (arguments.sandbox) {
     KILN_TRY_ASSIGN(const sandbox::Sandbox sandbox,
                     provider_sandbox(desired, arguments, world, screen, temporary));
     northbound.remotes = {sandbox.remote(Database::northbound)};
+    southbound.remotes = {sandbox.remote(Database::southbound)};
     variables = prepare_for_sandbox(provider, sandbox, secrets, world.random);
   } else {
     KILN_TRY_ASSIGN(northbound, provider_database(desired));
@@ -193,8 +195,8 @@ Result<> serve_until_stopped(config::Loaded& loaded, const ProviderSpec& in_file
     if (!arguments.quiet) say(json);
   };
   serve::ProviderReload reload(configuration, loaded, in_file, source, world.files, say);
-  return serve::run_provider(configuration, [&] { return reload.poll(); }, northbound, std::move(secrets),
-                             {.log = say, .audit = audit, .on_ready = on_ready});
+  return serve::run_provider(configuration, [&] { return reload.poll(); }, northbound, southbound,
+                             std::move(secrets), {.log = say, .audit = audit, .on_ready = on_ready});
 }
 
 ExitCode run_serve(const Arguments& arguments, World& world, Screen& screen) {
@@ -225,7 +227,9 @@ CommandSpec serve_command() {
           "in "
           "[provider]. It runs until SIGTERM or Ctrl-C, and writes one JSON line to stderr for each change "
           "and each login. It corrects the rows of its objects when it starts, and when it reloads the "
-          "configuration: on SIGHUP, and after each change of a configuration without nodes.\n\n"
+          "keys of [provider]: on SIGHUP, and after each change of a configuration without nodes. It knows "
+          "the "
+          "configured switches as `kiln apply` has applied them.\n\n"
           "With --sandbox it needs no configuration. It uses the sandbox that is running or starts a "
           "temporary one, listens on "
           "loopback, and prints the OS_* variables for clients.",

@@ -77,6 +77,8 @@ Desired for_sandbox(const Desired& desired, const std::string& directory, const 
   local.simulated_hosts = std::make_shared<Desired>(desired);
   local.safety = desired.safety;
   local.audit.enabled = false;
+  local.provider.shared_networks = desired.provider.shared_networks;
+  local.provider.external_networks = desired.provider.external_networks;
   local.rows = desired.rows;
   local.global = desired.global;
   local.security_groups = desired.security_groups;

@@ -20,6 +20,7 @@
 #include "model/spec.h"
 #include "network/host_settings.h"
 #include "network/recipes/default_options.h"
+#include "network/recipes/mtu_bypass.h"
 #include "network/recipes/security_acls.h"
 #include "network/routing_table.h"
 
@@ -119,44 +120,25 @@ class RouterDefaults {
         set_options(*link->router_port, network::mtu_options(mtu));
   }
 
-  /// The default limit of the uplink is for its smallest networks. Packets that may be for another network
-  /// bypass it, also if their address is shared with a small one.
   void spare_larger_networks(const SwitchMtus& mtus, int limit) {
-    std::vector<Prefix> larger;
-    network::PeerAddresses sources;
+    network::MtuBypass bypass;
     const network::RoutingTable table(to_.model(), row_);
     for (const network::Link* link : inner_) {
       const std::optional<int> mtu = mtus.of(*link->on->spec());
       const bool is_physical = !to_.model().localnets_of(*link->on).empty();
       if (mtu ? *mtu <= limit : !is_physical) continue;
-      for (const network::RoutingTable::Entry& route : table.entries()) {
-        if (route.port != link->router_port || route.is_by_source) continue;
-        larger.push_back(route.prefix);
-        // A guest with jumbo frames needs the error, because the outside may not take them.
-        if (mtu.value_or(0) <= network::kEthernetMtu)
-          sources.add(route.prefix.address.v6, route.prefix.text());
-      }
+      for (const network::RoutingTable::Entry& route : table.entries())
+        if (route.port == link->router_port && !route.is_by_source)
+          bypass.add_network(route.prefix, mtu.value_or(0) <= network::kEthernetMtu);
     }
     const auto& options = std::get<TextMap>(uplink_->router_port->spec()->at("options"));
-    if (larger.empty() || !options.contains("gateway_mtu") || !to_.has_defaults(3)) return;
-    const auto overlaps = [&](const Prefix& inner) {
-      return std::ranges::any_of(
-          larger, [&](const Prefix& one) { return one.includes(inner) || inner.includes(one); });
-    };
-    network::PeerAddresses targets;
-    for (const Prefix& network : larger) targets.add(network.address.v6, network.text());
+    if (bypass.empty() || !options.contains("gateway_mtu") || !to_.has_defaults(3)) return;
     for (const auto& [external, rule] : to_.model().nat_of(row_))
-      if (const auto nat = read_nat(*rule); nat && overlaps(nat->internal))
-        targets.add(external.v6, external.text());
+      if (const auto nat = read_nat(*rule)) bypass.add_translation(external, nat->internal);
     for (const network::Translation& vip : vips_on(to_.model(), row_))
       for (const network::ServiceAddress& backend : vip.inner)
-        if (overlaps(Prefix::of(backend.ip))) targets.add(vip.outer.ip.v6, vip.outer.ip.text());
-    // From another chassis, packets reach the gateway through a tunnel, which has the limit of the overlay.
-    const std::string outgoing = sources.empty()
-                                     ? ""
-                                     : fmt::format(" || ({} && is_chassis_resident({}))", sources.term("src"),
-                                                   match_string("cr-" + uplink_->router_port->name()));
-    set_options(*uplink_->router_port, {{"gateway_mtu_bypass", targets.term("dst") + outgoing}});
+        bypass.add_translation(vip.outer.ip, Prefix::of(backend.ip));
+    set_options(*uplink_->router_port, bypass.options(uplink_->router_port->name()));
   }
 
   /// Returns the limit.

@@ -24,6 +24,8 @@
 #include "resources/ovs/bridge_unit.h"
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/placement.h"
+#include "resources/program_copy.h"
+#include "resources/provider/provider.h"
 #include "resources/resources.h"
 #include "resources/rows/owned.h"
 #include "rows/map_keys.h"
@@ -102,7 +104,9 @@ std::set<ResourceId> outdated_rows(const Plan& plan, const RunInput& desired, co
   const int applied = applied_defaults(read_run_records(global_key_in(facts, desired, kRunsKey)));
   std::set<ResourceId> rows;
   for (const Change& change : plan.changes)
-    if (resources::only_deletes_leftover_flows(change) || resources::only_updates_files(change))
+    if (resources::only_deletes_leftover_flows(change) || resources::only_updates_files(change) ||
+        resources::only_replaces_build(change) ||
+        (change.id.kind == resources::kProviderObjectsKind && change.touches(resources::kProviderDefaults)))
       rows.insert(change.id);
   if (plan.changes.empty() || applied >= desired.newest_default) return rows;
   RunInput earlier = desired;

@@ -16,7 +16,7 @@ namespace kiln::engine {
 std::set<ResourceId> fit_defaults(RunInput& desired, const Facts& facts, Diags& diags);
 
 /// The changes of the plan that only bring the rows or units of an earlier release up to the current
-/// defaults, or delete the flows that it left on a drained node.
+/// defaults, replace another build of kiln, or delete the flows that it left on a drained node.
 std::set<ResourceId> outdated_rows(const Plan& plan, const RunInput& desired, const Facts& facts,
                                    Random& random);
 

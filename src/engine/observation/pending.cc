@@ -13,6 +13,7 @@
 #include "planner/planner.h"
 #include "resources/ids.h"
 #include "resources/nb/deployment.h"
+#include "resources/podman/podman.h"
 #include "resources/provider/provider.h"
 #include "resources/resources.h"
 
@@ -36,14 +37,25 @@ std::string first_and_count(const std::vector<std::string>& texts) {
 
 std::string outdated_note(const std::set<ResourceId>& outdated) {
   std::vector<HostName> drained;
-  for (const ResourceId& id : outdated)
-    if (id.kind == kChassisKind) drained.push_back(id.name);
+  std::set<HostName> builds;
   std::vector<std::string> parts;
+  std::size_t rows = 0;
+  for (const ResourceId& id : outdated)
+    if (id.kind == kChassisKind)
+      drained.push_back(id.name);
+    else if (id.kind == resources::kPodmanKind || id == resources::provider_id(id.name))
+      builds.insert(id.name);
+    else if (id.kind == resources::kProviderObjectsKind)
+      parts.emplace_back("this version of kiln has new settings or rows for the network provider");
+    else if (id.kind != kBridgeKind)
+      ++rows;
+  if (!builds.empty())
+    parts.push_back("another build of kiln is installed on " +
+                    hosts_in_short({builds.begin(), builds.end()}));
   const auto units = static_cast<std::size_t>(std::ranges::count(outdated, kBridgeKind, &ResourceId::kind));
   if (units > 0)
     parts.push_back("this version of kiln has a new unit for " + count_of(units, "bridge", "bridges"));
-  if (const std::size_t rows = outdated.size() - drained.size() - units; rows > 0)
-    parts.push_back("this version of kiln has new defaults for " + count_of(rows, "row", "rows"));
+  if (rows > 0) parts.push_back("this version of kiln has new defaults for " + count_of(rows, "row", "rows"));
   if (!drained.empty()) parts.push_back("flows from before the drain are left on " + hosts_in_short(drained));
   return parts.empty() ? "" : join(parts, ", and ") + ": review them with `kiln plan`, then run `kiln apply`";
 }

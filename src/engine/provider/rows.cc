@@ -10,12 +10,12 @@
 #include "base/text.h"
 #include "base/visible_text.h"
 #include "catalog/catalog.h"
-#include "config/provider_files.h"
 #include "engine/observation/cluster.h"
+#include "planner/provider_objects.h"
 #include "resources/nb/api_sequence.h"
 #include "resources/nb/rows.h"
 #include "resources/provider/provider.h"
-#include "resources/provider/published_settings.h"
+#include "resources/steps.h"
 
 namespace kiln::engine {
 namespace {
@@ -25,34 +25,6 @@ namespace sequence = resources::api_sequence;
 const ovsdb::Row* record_row(const Facts& facts, const Uuid& uuid) {
   const RowsSeen* const seen = resources::rows_seen(facts, catalog::dns());
   return seen == nullptr || !seen->rows().contains(uuid) ? nullptr : &seen->rows().at(uuid);
-}
-
-Result<serve::Settings> settings_to_compare(const Desired& desired, const Facts& facts) {
-  const auto published =
-      resources::PublishedSettings::read(record_row(facts, resources::PublishedSettings::row_uuid()));
-  ProviderSpec provider = desired.provider;
-  // `kiln serve --compat` may have set it.
-  if (published && !provider.places.has("compat")) provider.compat = published->compat();
-  if (desired.mode() == Mode::sandbox) config::fit_to_sandbox(provider);
-  KILN_TRY_ASSIGN(serve::Settings settings,
-                  serve::Settings::from(provider, config::provider_networks(desired)));
-  return published && !provider.is_configured() ? settings.with_shared(published->text).value_or(settings)
-                                                : settings;
-}
-
-void fill_store(serve::Store& store, const Facts& facts) {
-  ovsdb::Schema schema;
-  std::map<std::string, const RowsSeen*> tables;
-  for (const RowKind* kind : store.kinds())
-    if (const RowsSeen* const seen = resources::rows_seen(facts, *kind)) {
-      tables.emplace(kind->table, seen);
-      for (const std::string& column : resources::look_of(*kind).columns)
-        if (std::ranges::count(seen->lacking().columns, column) == 0) schema.tables[kind->table][column] = {};
-    }
-  store.reset(schema);
-  for (const auto& [table, seen] : tables)
-    for (const auto& [uuid, row] : seen->rows()) store.put(table, uuid, row);
-  store.end_update();
 }
 
 void order_among_servers(ovsdb::Transaction& transaction, const Facts& facts) {
@@ -98,7 +70,7 @@ std::vector<Finding> as_troubles(const Desired& desired, const serve::Reconcilia
             " differ",
         sync);
   if (outdated > 0) {
-    add("the provider has " + count_of(outdated, "security group", "security groups") +
+    add("the provider has " + count_of(outdated, "object", "objects") +
             " with the rows of an earlier release",
         sync);
     troubles.back().severity = Health::pass;
@@ -111,17 +83,18 @@ Result<std::optional<serve::Reconciliation>> compare_provider_rows(const Desired
   for (const RowKind* kind : serve::Store::row_kinds())
     if (const auto why = facts.unknown(kCluster, resources::look_of(*kind)))
       return fail(ErrorCode::unreachable, *why);
-  if (!has_provider_rows(facts)) return std::nullopt;
-  KILN_TRY_ASSIGN(serve::Settings settings, settings_to_compare(desired, facts));
+  if (!planner::has_provider_rows(facts)) return std::nullopt;
+  KILN_TRY_ASSIGN(serve::Settings settings, planner::provider_settings(desired, facts));
   serve::Store store(std::move(settings), serve::Store::Purpose::inspection);
-  fill_store(store, facts);
-  serve::Outcome<serve::Reconciliation> found = serve::reconcile(store);
+  planner::fill_store(store, facts, resources::northbound_rows(facts));
+  const bool has_other_keys = store.published() && store.published()->text != store.proposal();
+  const bool is_upgrade = store.settings().defaults < kCurrentDefaults;
+  serve::Outcome<serve::Reconciliation> found = serve::reconcile_with_current_defaults(store);
   if (!found) return fail(ErrorCode::failed, found.error().message);
-  if (found->transaction.empty()) return std::move(*found);
+  if (found->transaction.empty() && !is_upgrade) return std::move(*found);
   // Otherwise the servers would return each object to their settings with its next change.
-  found->replaces_settings = desired.provider.is_configured() && store.published() &&
-                             store.published()->text != store.own_settings().shared;
-  if (found->replaces_settings || (desired.provider.is_configured() && !store.published()))
+  found->replaces_settings = desired.provider.is_configured() && has_other_keys;
+  if (found->replaces_settings || is_upgrade || (desired.provider.is_configured() && !store.published()))
     found->transaction.push_back(store.publication(false));
   order_among_servers(found->transaction, facts);
   return std::move(*found);
@@ -129,13 +102,24 @@ Result<std::optional<serve::Reconciliation>> compare_provider_rows(const Desired
 
 }  // namespace
 
-bool has_provider_rows(const Facts& facts) {
-  return std::ranges::any_of(serve::Store::row_kinds(), [&](const RowKind* kind) {
-    const RowsSeen* const seen = resources::rows_seen(facts, *kind);
-    if (seen == nullptr) return false;
-    const auto first = seen->marks().lower_bound(kApiOwner);
-    return first != seen->marks().end() && first->first.starts_with(kApiOwner);
-  });
+Result<Plan> judge_corrections(const RunInput& desired, const serve::Reconciliation& found, Seams& seams,
+                               const Limits& limits) {
+  const auto corrections = [&](const RunInput& /*now*/) {
+    Plan plan;
+    const ResourceId id = resources::provider_rows_id(desired.cluster.name);
+    plan.changes.push_back({id, kCluster, Verb::update, {}, "", {}});
+    plan.steps.push_back(resources::make_step(plan.changes.front(), "write", ""));
+    plan.steps.front().actions.emplace_back(Transact{Database::northbound, found.transaction});
+    return plan;
+  };
+  KILN_TRY_ASSIGN(Planned planned, plan(desired, seams, limits, corrections));
+  // An apply would defer the move of a working gateway to a chassis that cannot hold it.
+  if (std::ranges::count(planned.plan.hindrances, Reason::harmful, &Hindrance::reason) > 0)
+    for (Loss& loss : planned.plan.losses)
+      if (loss.status == Loss::Status::reported && loss.subject.starts_with("router/"))
+        loss.status = Loss::Status::refused;
+  planned.plan.hindrances.clear();
+  return std::move(planned.plan);
 }
 
 bool needs_apply(const Desired& desired, const serve::Reconciliation& found) {

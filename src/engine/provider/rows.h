@@ -5,6 +5,7 @@
 
 #include "engine/engine.h"
 #include "model/finding.h"
+#include "model/plan.h"
 #include "model/run_input.h"
 #include "serve/reconcile.h"
 
@@ -22,8 +23,10 @@ Result<std::optional<serve::Reconciliation>> read_provider_differences(const Run
 Result<> correct_provider_rows(const RunInput& desired, serve::Reconciliation found, bool only_these,
                                Seams& seams, const Limits& limits);
 
-/// Whether the facts have any row of the provider.
-bool has_provider_rows(const Facts& facts);
+/// The corrections as a plan, for its losses.
+Result<Plan> judge_corrections(const RunInput& desired, const serve::Reconciliation& found, Seams& seams,
+                               const Limits& limits);
+
 /// The differences in these facts, as problems. One with Health::pass is only a note.
 Result<std::vector<Finding>> find_provider_row_troubles(const Desired& desired, const Facts& facts);
 

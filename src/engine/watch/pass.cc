@@ -15,6 +15,7 @@
 #include "engine/checking/check_record.h"
 #include "engine/checking/rollback.h"
 #include "engine/converge.h"
+#include "engine/observation/pending.h"
 #include "engine/safety/lease_self.h"
 #include "engine/watch/commit.h"
 #include "model/run_record.h"
@@ -113,6 +114,7 @@ class WatchPass {
     watched_.commit = wanted_->revision;
     memory_.turn_to(watched_.commit);
     is_new_commit_ = watched_.commit != keys[resources::kCommitKey];
+    wanted_->options.leaves_upgrades = !is_new_commit_;
     if (const Result<> planned = plan(); !planned) {
       if (planned.error().code() == ErrorCode::precondition) renew_only();
       return planned;
@@ -165,6 +167,7 @@ class WatchPass {
     watched_.left =
         judge_unattended(planned->plan, *wanted_, read_run_records(keys[kRunsKey]), memory_, now());
     warnings_ = planned->plan.warnings;
+    note_upgrades(*planned, session->seams().random);
     if (rolled_back_commit(keys[kRolledBackKey]) == watched_.commit)
       for (Judged& one : *watched_.left)
         if (is_new_commit_ || catalog::find_row_kind(one.change.id.kind) != nullptr)
@@ -184,6 +187,15 @@ class WatchPass {
           !recorded)
         warnings_.push_back("the results of the checks are not recorded: " + recorded.error().text());
     return {};
+  }
+
+  /// Reports what `kiln apply` would upgrade.
+  void note_upgrades(const Planned& planned, Random& random) {
+    if (!planned.desired.provider.is_configured() && !planned.facts.seen(kController, ProgramLook{})) return;
+    RunInput by_hand = planned.desired;
+    by_hand.options.leaves_upgrades = false;
+    if (std::string note = pending(by_hand, planned.facts, random).outdated; !note.empty())
+      warnings_.push_back(std::move(note));
   }
 
   Result<> apply(const std::vector<Judged>& judged) {

@@ -35,7 +35,6 @@ constexpr const char* kPluginPath = "/usr/local/libexec/netavark/kiln";
 constexpr const char* kPluginProgramDirectory = "/usr/local/lib/kiln-podman";
 constexpr const char* kPodmanNetworksDirectory = "/etc/containers/networks";
 constexpr const char* kSweepUnit = "kiln-podman.service";
-constexpr const char* kPluginProgramAttribute = "program";
 
 /// The first command fails the apply if the copy of kiln cannot run on the node.
 constexpr const char* kSweepUnitText = R"([Unit]
@@ -129,6 +128,7 @@ class PodmanResource : public Resource {
  public:
   PodmanResource(const Context& context, const NodeSpec& node)
       : Resource(podman_id(node.name), node.name, node.podman.places.at("networks")),
+        leaves_upgrade_(context.options.leaves_upgrades),
         networks_(node.podman.networks),
         ports_(context.cached<PortsFiles>([&] { return make_ports_files(context.desired); })) {
     const std::string header = file_header(context.desired.cluster.name, id().text());
@@ -158,7 +158,7 @@ class PodmanResource : public Resource {
   std::optional<State> wanted() const override {
     State state;
     add_unit_wanted(state, kSweepUnit);
-    add_file_wanted(state, kPluginProgramAttribute);
+    add_file_wanted(state, kProgramAttribute);
     for (const auto& [path, text] : texts_) add_file_wanted(state, path);
     for (const std::string& network : networks_) add_file_wanted(state, podman_ports_path(network));
     return state;
@@ -183,7 +183,7 @@ class PodmanResource : public Resource {
       if (!is_in_directory(path, kPluginProgramDirectory))
         state[path] =
             std::string(current.contains(path) && current.at(path) == digest ? "current" : "differs");
-    state[kPluginProgramAttribute] = std::string(program_actions(facts).empty() ? "current" : "differs");
+    program(facts).add_seen(state);
     add_unit_seen(facts, host(), kSweepUnit, state);
     add_unit_load_seen(facts, host(), kSweepUnit, state);
     return state;
@@ -198,7 +198,7 @@ class PodmanResource : public Resource {
         install.actions.emplace_back(RemoveFile{attribute.path});
     if (auto why = why_networks_stay(facts, host(), networks_); why && !install.actions.empty())
       return hindered(Reason::not_possible, *why);
-    append(install.actions, program_actions(facts));
+    append(install.actions, program(facts).actions);
     for (const std::string& network : networks_)
       if (change.touches(podman_ports_path(network)))
         install.actions.emplace_back(WriteFile{podman_ports_path(network), ports_->at(network).text, 0644});
@@ -209,7 +209,7 @@ class PodmanResource : public Resource {
             WriteFile{file->first, file->second, file->first == kPluginPath ? 0755U : 0644U});
     Step run = make_step(change, "run", "start the unit that cleans up after containers");
     if (change.touches(unit_path(kSweepUnit)) || change.touches(kSweepUnit) ||
-        change.touches(at_boot(kSweepUnit)) || change.touches(kPluginProgramAttribute))
+        change.touches(at_boot(kSweepUnit)) || change.touches(kProgramAttribute))
       run.actions = {
           DaemonReload{}, UnitAction{kSweepUnit, UnitVerb::enable},
           UnitAction{kSweepUnit, change.verb == Verb::create ? UnitVerb::start : UnitVerb::restart}};
@@ -219,11 +219,12 @@ class PodmanResource : public Resource {
   }
 
  private:
-  std::vector<Action> program_actions(const Facts& facts) const {
-    return program_copy_actions(kPluginProgramDirectory, podman_files_on(facts, host()).digests,
-                                facts.seen<TextSeen>(kController, ProgramLook{}));
+  ProgramCopy program(const Facts& facts) const {
+    return {kPluginProgramDirectory, podman_files_on(facts, host()).digests,
+            facts.seen<TextSeen>(kController, ProgramLook{}), leaves_upgrade_};
   }
 
+  bool leaves_upgrade_;
   std::vector<std::string> networks_;
   std::shared_ptr<const PortsFiles> ports_;
   std::map<std::string, std::string> texts_;  ///< the other files, by path

@@ -24,7 +24,6 @@
 namespace kiln::resources {
 namespace {
 
-constexpr const char* kProgramAttribute = "program";
 constexpr const char* kProcessAttribute = "process";
 constexpr const char* kOvirtProviderUnit = "ovirt-provider-ovn.service";
 
@@ -46,7 +45,8 @@ class ProviderResource : public Resource {
       : Resource(provider_id(node.name), node.name, context.desired.provider.places.at("nodes")),
         look_(provider_look(context.desired.provider, node)),
         texts_(provider_texts(context, node)),
-        secrets_(context.desired.provider.files.secrets) {
+        secrets_(context.desired.provider.files.secrets),
+        leaves_upgrade_(context.options.leaves_upgrades) {
     needs_ =
         context.needs_of_members(Database::northbound, "the provider's configuration lists every member");
     for (Need& need : needs_of_firewalls(context)) needs_.push_back(std::move(need));
@@ -57,6 +57,8 @@ class ProviderResource : public Resource {
     needs_.push_back({certificate_id(node.name, kProviderName), "the provider needs its certificate"});
     needs_.push_back({provider_gateways_id(context.desired.cluster.name),
                       "a provider with the new configuration would move the gateways too early"});
+    needs_.push_back({provider_rows_id(context.desired.cluster.name),
+                      "a provider with the new configuration would change the rows of its objects"});
     // One that works keeps its files until the earlier one has shown that the new ones work.
     if (!earlier.empty())
       needs_.push_back({.resource = provider_id(earlier),
@@ -102,7 +104,7 @@ class ProviderResource : public Resource {
     for (const auto& [path, digest] : seen.digests)
       if (texts_.contains(path) || path.starts_with(std::string(kProviderDirectory) + "/secret-"))
         state[path] = std::string(is_current(path, digest, facts) ? "current" : "differs");
-    state[kProgramAttribute] = std::string(program_actions(facts).empty() ? "current" : "differs");
+    program(facts).add_seen(state);
     return state;
   }
 
@@ -118,7 +120,7 @@ class ProviderResource : public Resource {
     for (const AttributeChange& attribute : change.attributes)
       if (!attribute.to && attribute.path.starts_with(kProviderDirectory))
         install.actions.emplace_back(RemoveFile{attribute.path});
-    append(install.actions, program_actions(facts));
+    append(install.actions, program(facts).actions);
     const bool restarts =
         !install.actions.empty() || change.touches(kProviderUnit) || change.touches(kProcessAttribute);
     Step run = make_step(change, "run",
@@ -148,15 +150,16 @@ class ProviderResource : public Resource {
     return !digest.empty() && (secret == nullptr || secret->text == digest);
   }
 
-  std::vector<Action> program_actions(const Facts& facts) const {
-    return program_copy_actions(
-        kProviderProgramDirectory, seen_in(facts).digests,
-        look_.program.empty() ? facts.seen<TextSeen>(kController, ProgramLook{}) : nullptr);
+  ProgramCopy program(const Facts& facts) const {
+    return {kProviderProgramDirectory, seen_in(facts).digests,
+            look_.program.empty() ? facts.seen<TextSeen>(kController, ProgramLook{}) : nullptr,
+            leaves_upgrade_};
   }
 
   ProviderLook look_;
   std::map<std::string, std::string> texts_;
   std::map<std::string, SecretReference> secrets_;
+  bool leaves_upgrade_;
 };
 
 Removal unwanted_provider(const NodeSpec& node, const std::vector<const NodeSpec*>& others,

@@ -18,9 +18,11 @@ inline constexpr const char* kProviderUnit = "kiln-provider.service";
 inline ResourceId provider_id(const HostName& node) {
   return {"provider", node};
 }
-/// What the problems of the provider's rows are reported for. It is not a resource of a plan.
+inline constexpr const char* kProviderObjectsKind = "provider-objects";
+/// Its attribute for the version of the rows. Settings that no apply has written lack it.
+inline constexpr const char* kProviderDefaults = "defaults";
 inline ResourceId provider_rows_id(const std::string& cluster) {
-  return {"provider-objects", cluster};
+  return {kProviderObjectsKind, cluster};
 }
 inline ResourceId provider_user_id(const HostName& node) {
   return {"provider-user", node};

@@ -42,6 +42,8 @@ class Dependents {
       if (type == Type::subnet) add_for_subnet(id, object);
       if (type == Type::port) add_for_port(object);
       if (type == Type::router) add_for_router(id, object);
+      if (type == Type::floating_ip)
+        for (const Json* state : {&object.before, &object.after}) add_gateway(text(*state, "router_id"));
     }
     return std::move(owners_);
   }
@@ -118,6 +120,15 @@ class Dependents {
 
   void add_for_router(const std::string& id, const Transition& router) {
     if (router.changes({"external_gateway_info"})) add_router_and_ports(id);
+    if (router.changes({"routes"})) add_gateway(id);
+  }
+
+  /// The exceptions from its MTU list the routes and floating IPs of the router.
+  void add_gateway(const std::string& router) {
+    if (router.empty()) return;
+    for (const Object* port : draft_.find(Type::port, "device_id", router))
+      if (text(port->doc, "device_owner") == kGatewayOwner && port->origin == Origin::api)
+        add(Type::port, port);
   }
 
   Call& call_;

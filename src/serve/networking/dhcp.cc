@@ -89,20 +89,21 @@ network::SubnetOptions announcements_of(Call& call, const Json& subnet) {
   if (servers.empty()) servers = call.settings.provider.defaults.dns_servers;
   std::erase_if(servers, [&](const std::string& server) { return server.contains(':') != cidr.address.v6; });
   // No port can have the address of the network.
-  return {.server = call.settings.is_ovirt ? cidr.address : gateway_of(subnet).value_or(cidr.address),
-          .server_mac = stable_mac(kApiOwner, text(subnet, "id")),
-          .gateway = gateway_of(subnet),
-          .dns_servers = std::move(servers),
-          .domain = network == nullptr ? "" : without_final_dot(text(network->doc, "dns_domain")),
-          .mtu = network == nullptr ? std::nullopt : std::optional(number(network->doc, "mtu")),
-          .ipv6_mode = ipv6_mode_of(subnet)};
+  return {
+      .server = call.settings.writes_like_ovirt() ? cidr.address : gateway_of(subnet).value_or(cidr.address),
+      .server_mac = stable_mac(kApiOwner, text(subnet, "id")),
+      .gateway = gateway_of(subnet),
+      .dns_servers = std::move(servers),
+      .domain = network == nullptr ? "" : without_final_dot(text(network->doc, "dns_domain")),
+      .mtu = network == nullptr ? std::nullopt : std::optional(number(network->doc, "mtu")),
+      .ipv6_mode = ipv6_mode_of(subnet)};
 }
 
 TextMap dhcp_options_of(Call& call, const Json& subnet) {
   const Uuid row = Uuid::parse(text(subnet, "id")).value_or(Uuid{});
   TextMap stored = unmanaged_options_of(call.draft.store().columns_of(catalog::dhcp_options(), row));
   TextMap options = announcements_of(call, subnet).dhcp();
-  if (call.settings.is_ovirt) keep_ovirt_options(call, subnet, stored, options);
+  if (call.settings.writes_like_ovirt()) keep_ovirt_options(call, subnet, stored, options);
   options.merge(stored);
   if (std::vector<std::string> routes = host_routes_of(subnet); !routes.empty())
     set_route_option(std::move(routes), options);

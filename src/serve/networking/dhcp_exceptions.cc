@@ -87,7 +87,7 @@ void add_dhcp_exception_rows(Call& call, const std::string& network, RowSet& row
   const Object* const object = call.draft.get(Type::network, network);
   const Object* const port =
       object == nullptr ? nullptr : call.draft.first(Type::port, "network_id", network, is_secured_by_api);
-  if (port == nullptr) return;
+  if (port == nullptr || call.settings.defaults == kFirstDefaults) return;
   for (const Json& fixed : port->doc.at("fixed_ips"))
     if (call.draft.get(Type::subnet, text(fixed, "subnet_id")) == nullptr)
       return rows.keep_rows("a subnet of it is missing");

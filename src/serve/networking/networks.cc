@@ -137,7 +137,8 @@ void add_network_rows(Call& call, const Object* before, const Object* after, Row
            {{"name", "localnet-" + after->id()}, {"tag", vlan == 0 ? ovsdb::Value() : ovsdb::Value(vlan)}},
            after->row);
   rows.set_keys(localnet, "options", {{"network_name", text(after->doc, kPhysnet)}});
-  if (call.settings.is_ovirt) rows.set_keys(localnet, "external_ids", {{"ovirt_nic_name", "localnet_port"}});
+  if (call.settings.writes_like_ovirt())
+    rows.set_keys(localnet, "external_ids", {{"ovirt_nic_name", "localnet_port"}});
 }
 
 }  // namespace

@@ -132,7 +132,7 @@ std::vector<std::string> exclude_ips_of(const Store& store, const Object& networ
 }
 
 void add_ovirt_keys(Call& call, Type type, const Object& object, RowSet& rows) {
-  OwnKeys keys = call.settings.is_ovirt ? ovirt_keys_of(call, type, object, rows) : OwnKeys();
+  OwnKeys keys = call.settings.writes_like_ovirt() ? ovirt_keys_of(call, type, object, rows) : OwnKeys();
   const bool are_current = !keys.empty();
   keys[kOvirtKeysKey] = are_current ? std::optional<std::string>("1") : std::nullopt;
   rows.set_keys(object.row, "external_ids", keys);

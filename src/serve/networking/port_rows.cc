@@ -29,7 +29,8 @@ class HostPortRows {
   }
 
   void add() {
-    VirtualPort shared = VirtualPort::of(call_, port_);
+    VirtualPort shared =
+        call_.settings.defaults > kFirstDefaults ? VirtualPort::of(call_, port_) : VirtualPort();
     const bool is_virtual = !shared.options.empty();
     std::vector<std::string> entries{own_entry()};
     // Without port security, a port may use other MAC addresses, and must get their traffic.
@@ -86,8 +87,8 @@ class HostPortRows {
   /// oVirt's provider checks.
   ovsdb::Value port_security() const {
     const bool is_guest = doc_.at("project_id") != network_.doc.at("project_id") &&
-                          (!call_.settings.is_ovirt || flag(network_.doc, "shared"));
-    const bool is_any_ip = !is_guest && (addresses_.empty() || call_.settings.is_ovirt);
+                          (!call_.settings.writes_like_ovirt() || flag(network_.doc, "shared"));
+    const bool is_any_ip = !is_guest && (addresses_.empty() || call_.settings.writes_like_ovirt());
     std::vector<std::string> allowed;
     for (const Json& pair : doc_.at("allowed_address_pairs")) {
       const std::string& other = text(pair, "mac_address");
@@ -140,7 +141,7 @@ class HostPortRows {
       rows_.add(catalog::dhcp_options(), own,
                 {{"cidr", text(subnet->doc, "cidr")}, {"options", std::move(options)}});
       // oVirt's provider lists no port if it cannot read the subnet of one. No network has this one.
-      if (call_.settings.is_ovirt)
+      if (call_.settings.writes_like_ovirt())
         rows_.set_keys(own, "external_ids",
                        {{"ovirt_network_id", port_.id()}, {"ip_version", v6 ? "6" : "4"}});
       return own;

@@ -13,9 +13,12 @@
 #include "network/gateways.h"
 #include "network/provider_gateways.h"
 #include "network/recipes/default_options.h"
+#include "network/recipes/mtu_bypass.h"
 #include "resources/nb/rows.h"
+#include "rows/map_keys.h"
 #include "serve/networking/dhcp.h"
 #include "serve/networking/port_rows.h"
+#include "serve/networking/routers.h"
 #include "serve/networking/zones.h"
 
 namespace kiln::serve {
@@ -85,6 +88,44 @@ class RouterPortRows {
                                     networks().has_ipv6_gateway);
   }
 
+  void add_larger_networks(network::MtuBypass& bypass) {
+    for (const Object* port : ports_of_router(call_, router_.id(), kInterfaceOwner)) {
+      const Object* const inner = call_.draft.get(Type::network, text(port->doc, "network_id"));
+      if (inner == nullptr || number(inner->doc, "mtu") <= gateway_mtu()) continue;
+      const bool fits = number(inner->doc, "mtu") <= number(network_.doc, "mtu");
+      for (const Json& fixed : port->doc.at("fixed_ips")) {
+        const Object* const subnet = call_.draft.get(Type::subnet, text(fixed, "subnet_id"));
+        if (subnet == nullptr) continue;
+        bypass.add_network(prefix_in(subnet->doc, "cidr"), fits);
+        for (const Json& route : router_.doc.at("routes"))
+          if (prefix_in(subnet->doc, "cidr").contains(ip_in(route, "nexthop")))
+            bypass.add_network(prefix_in(route, "destination"), fits);
+      }
+    }
+  }
+
+  TextMap gateway_options(const Uuid& row) {
+    TextMap options = network::mtu_options(gateway_mtu());
+    const ovsdb::Row& stored = call_.draft.store().columns_of(catalog::logical_router_port(), row);
+    const bool is_set_by_another =
+        ovsdb::column(stored, "options").find("gateway_mtu") != nullptr &&
+        !std::ranges::count(words_of(rows::seen_note(stored)), "options:gateway_mtu");
+    if (options.empty() || settings_.provider.defaults.gateway_mtu || settings_.defaults < 5 ||
+        is_set_by_another || number(network_.doc, "mtu") <= gateway_mtu() ||
+        networks().largest_inner_mtu <= gateway_mtu())
+      return options;
+    network::MtuBypass bypass;
+    add_larger_networks(bypass);
+    for (const Json& fixed : port_.doc.at("fixed_ips"))
+      if (flag(router_.doc.at("external_gateway_info"), "enable_snat") && !ip_in(fixed, "ip_address").v6)
+        bypass.add_translation(ip_in(fixed, "ip_address"), Prefix{});
+    for (const Object* floating : call_.draft.find(Type::floating_ip, "router_id", router_.id()))
+      for (const Ip& target : targets_of(call_, *floating))
+        bypass.add_translation(ip_in(floating->doc, "floating_ip_address"), Prefix::of(target));
+    if (!bypass.empty()) options.merge(bypass.options(router_port_name(port_.id())));
+    return options;
+  }
+
   /// Returns the value for `ha_chassis_group`.
   ovsdb::Value add_gateway_chassis() {
     const bool translates = flag(router_.doc.at("external_gateway_info"), "enable_snat");
@@ -148,7 +189,7 @@ class RouterPortRows {
       addresses.push_back(cidr_text({ip, prefix_in(subnet->doc, "cidr").length}));
       if (ip.v6 && !is_gateway() &&
           (settings_.is_ovirt || !subnet->doc.at("ipv6_ra_mode").is_null() ||
-           !subnet->doc.at("ipv6_address_mode").is_null()))
+           (!subnet->doc.at("ipv6_address_mode").is_null() && settings_.defaults > kFirstDefaults)))
         advertisements = announcements_of(call_, subnet->doc).router_advertisements();
     }
     const std::string name = router_port_name(port_.id());
@@ -165,7 +206,7 @@ class RouterPortRows {
     OwnKeys own{{"address_mode", {}}, {"send_periodic", {}}, {"mtu", {}}, {"rdnss", {}}, {"dnssl", {}}};
     for (const auto& [key, value] : advertisements) own[key] = value;
     rows_.set_keys(uuid, "ipv6_ra_configs", own);
-    rows_.set_default_options(uuid, is_gateway() ? network::mtu_options(gateway_mtu()) : interface_options());
+    rows_.set_default_options(uuid, is_gateway() ? gateway_options(uuid) : interface_options());
   }
 
   bool has_own_group() const {

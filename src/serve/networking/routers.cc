@@ -42,15 +42,6 @@ std::vector<RouterAddress> addresses_of_router(Call& call, const std::string& ro
   return addresses;
 }
 
-/// The addresses that a floating IP leads to.
-std::vector<Ip> targets_of(Call& call, const Object& floating) {
-  if (!floating.doc.at("port_id").is_null()) return {ip_in(floating.doc, "fixed_ip_address")};
-  std::vector<Ip> targets;
-  for (const Object* forwarding : call.draft.find(Type::port_forwarding, "floatingip_id", floating.id()))
-    targets.push_back(ip_in(forwarding->doc, "internal_ip_address"));
-  return targets;
-}
-
 bool reaches_all(const Object& router, const std::vector<RouterAddress>& addresses, const Object& floating,
                  const std::vector<Ip>& targets) {
   return member(router.doc.at(kGatewayInfo), "network_id") == floating.doc.at("floating_network_id") &&
@@ -184,9 +175,10 @@ void add_gateway_rows(Call& call, const Object& router, RowSet& rows) {
         addresses, [&](const RouterAddress& own) { return own.is_external() && own.ip.v6 == v6; });
     if (outer == addresses.end()) continue;
     // OVN would spread the traffic over two default routes, so that of the user replaces this one.
-    const bool is_replaced = std::ranges::any_of(router.doc.at("routes"), [&](const Json& route) {
-      return prefix_in(route, "destination") == Prefix{{v6, 0}, 0};
-    });
+    const bool is_replaced = call.settings.defaults > kFirstDefaults &&
+                             std::ranges::any_of(router.doc.at("routes"), [&](const Json& route) {
+                               return prefix_in(route, "destination") == Prefix{{v6, 0}, 0};
+                             });
     if (const std::optional<Ip> gateway = gateway_of(outer->subnet->doc); gateway && !is_replaced)
       rows.add(catalog::static_route(), rows.uuid_for(default_route_role(gateway->text())),
                network::default_route(*gateway, router_port_name(outer->port->id())),
@@ -224,6 +216,14 @@ void add_router_rows(Call& call, const Object* before, const Object* after, RowS
 }
 
 }  // namespace
+
+std::vector<Ip> targets_of(Call& call, const Object& floating) {
+  if (!floating.doc.at("port_id").is_null()) return {ip_in(floating.doc, "fixed_ip_address")};
+  std::vector<Ip> targets;
+  for (const Object* forwarding : call.draft.find(Type::port_forwarding, "floatingip_id", floating.id()))
+    targets.push_back(ip_in(forwarding->doc, "internal_ip_address"));
+  return targets;
+}
 
 std::vector<const Object*> ports_of_router(Call& call, const std::string& router, std::string_view owner) {
   std::vector<const Object*> ports = call.draft.find(Type::port, "device_id", router);

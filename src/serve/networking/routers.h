@@ -27,4 +27,7 @@ Outcome<Json> add_router_interface(Call& call, const std::string& router, const 
 Outcome<Json> remove_router_interface(Call& call, const std::string& router, const Json& body);
 Outcome<Json> change_extra_routes(Call& call, const std::string& router, const Json& body, bool adds);
 
+/// The addresses that a floating IP leads to.
+std::vector<Ip> targets_of(Call& call, const Object& floating);
+
 }  // namespace kiln::serve

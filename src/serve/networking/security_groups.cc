@@ -87,14 +87,18 @@ void present_security_group(Call& call, const Object& group, Json& shown) {
 
 /// DHCP broadcasts pass, and so does neighbour discovery, which OVN never filters. dhcp_exceptions.h has the
 /// exceptions that depend on the network.
-void add_default_drops(const std::string& name, const Uuid& group, RowSet& rows) {
+void add_default_drops(const Call& call, const std::string& name, const Uuid& group, RowSet& rows) {
   for (const bool is_ingress : {true, false})
     rows.add(catalog::acl(), rows.uuid_for(is_ingress ? "ingress.drop" : "egress.drop"),
              network::security_acl(name, is_ingress, network::kDropPriority, "ip", "drop"), {}, group);
-  rows.add(catalog::acl(), rows.uuid_for("egress.dhcp"),
-           network::security_acl(name, false, network::kInfrastructurePriority, network::dhcp_requests({}),
-                                 "allow"),
-           {}, group);
+  const auto allow = [&](bool is_ingress, const std::string& match) {
+    rows.add(catalog::acl(), rows.uuid_for(is_ingress ? "ingress.dhcp" : "egress.dhcp"),
+             network::security_acl(name, is_ingress, network::kInfrastructurePriority, match, "allow"), {},
+             group);
+  };
+  if (call.settings.defaults > kFirstDefaults) return allow(false, network::dhcp_requests({}));
+  allow(false, "((ip4 && udp.src == 68 && udp.dst == 67) || (ip6 && udp.src == 546 && udp.dst == 547))");
+  allow(true, "((ip4 && udp.src == 67 && udp.dst == 68) || (ip6 && udp.src == 547 && udp.dst == 546))");
 }
 
 void add_security_group_rows(Call& call, const Object* /*before*/, const Object* after, RowSet& rows) {
@@ -102,10 +106,12 @@ void add_security_group_rows(Call& call, const Object* /*before*/, const Object*
   rows.add_main(*after, {}, {{"name", port_group_name(call, *after)}});
   if (is_like_ovirts(call, *after)) return;
   const std::string name = own_port_group_name(after->id());
-  add_default_drops(name, after->row, rows);
+  add_default_drops(call, name, after->row, rows);
   // A group without rules gets no replies, and has no other ACL that makes its switches stateful.
   if (call.draft.first(Type::security_group_rule, "security_group_id", after->id()) == nullptr) return;
-  rows.add(catalog::acl(), rows.uuid_for(network::kRouterRepliesRole),
+  const Uuid replies = rows.uuid_for(network::kRouterRepliesRole);
+  if (call.settings.defaults < 4 && call.draft.store().row(catalog::acl(), replies) == nullptr) return;
+  rows.add(catalog::acl(), replies,
            network::security_acl(name, true, network::kInfrastructurePriority,
                                  std::string(network::kRouterReplies), "allow-related"),
            {}, after->row);
@@ -141,8 +147,9 @@ std::set<Uuid> port_groups_of(Call& call, const Json& port) {
     }
   const Store& store = call.draft.store();
   if (!is_closed)
-    groups.insert(call.settings.is_ovirt || !groups.empty() ? ovirt_closed_group(store)
-                                                            : derived_uuid(free_seed(store, kClosedGroup)));
+    groups.insert(call.settings.defaults > kFirstDefaults && (call.settings.is_ovirt || !groups.empty())
+                      ? ovirt_closed_group(store)
+                      : derived_uuid(free_seed(store, kClosedGroup)));
   return groups;
 }
 
@@ -190,14 +197,14 @@ std::string ensure_default_group(Call& call, const std::string& own_project) {
 std::string port_group_name(const Call& call, const Object& group) {
   const Store& store = call.draft.store();
   if (const ovsdb::Row* row = store.row(catalog::port_group(), group.row)) return text_in(*row, "name");
-  const bool is_common = call.settings.is_ovirt && text(group.doc, "name") == kOvirtDefaultGroup &&
+  const bool is_common = call.settings.writes_like_ovirt() && text(group.doc, "name") == kOvirtDefaultGroup &&
                          text(group.doc, "project_id") == kDefaultProject;
   return is_common && !port_group_named(store, kOvirtDefaultGroup) ? kOvirtDefaultGroup
                                                                    : own_port_group_name(group.id());
 }
 
 bool is_like_ovirts(const Call& call, const Object& group) {
-  return call.settings.is_ovirt || port_group_name(call, group) != own_port_group_name(group.id());
+  return call.settings.writes_like_ovirt() || port_group_name(call, group) != own_port_group_name(group.id());
 }
 
 RowValues in_stage_of(bool is_ovirts, RowValues acl) {
@@ -210,7 +217,7 @@ void add_memberships(Call& call, const Object* before, const Object* after, RowS
   const Store& store = call.draft.store();
   const Object* const port = after == nullptr ? before : after;
   if (port == nullptr) return;
-  const bool is_ovirt = call.settings.is_ovirt && after != nullptr;
+  const bool is_ovirt = call.settings.writes_like_ovirt() && after != nullptr;
   std::set<Uuid> former = store.holders_of(group_ports(), port->row);
   std::erase_if(former, [&](const Uuid& group) {
     const ovsdb::Row& row = *store.row(catalog::port_group(), group);
@@ -232,14 +239,6 @@ bool joins_default_group(const Json& port) {
   return flag(port, "port_security_enabled") && text(port, "device_owner") == "oVirt";
 }
 
-bool only_adds_router_replies(const Store& store, const Draft::Id& owner, const RowChanges& changes) {
-  const Uuid acl = RowSet(store, owner.first, owner.second).uuid_for(network::kRouterRepliesRole);
-  return changes.obstacle.empty() && store.row(catalog::acl(), acl) == nullptr &&
-         std::ranges::all_of(changes.edits, [&](const rows::Edit& edit) { return edit.uuid == acl; }) &&
-         std::ranges::all_of(changes.references,
-                             [&](const ReferenceChange& each) { return each.member == acl; });
-}
-
 std::map<Uuid, std::string> closed_groups(const Store& store) {
   const std::string name = free_seed(store, kClosedGroup);
   return {{derived_uuid(name), name}, {ovirt_closed_group(store), kOvirtClosedGroup}};
@@ -252,7 +251,7 @@ void add_closed_group_rows(Call& call, const std::string& name, const RowPlan& e
   const ovsdb::Row* const row = store.row(catalog::port_group(), group);
   if (!earlier.has_members(group) || (row != nullptr && !rows::has_mark_of(*row, kApiOwner))) return;
   rows.add(catalog::port_group(), group, {}, {{"name", name}});
-  if (!is_ovirts) return add_default_drops(name, group, rows);
+  if (!is_ovirts) return add_default_drops(call, name, group, rows);
   rows.set_keys(group, "external_ids", {{"ovirt_sec_group_name", name}, {"ovirt_revision_number", "1"}});
   for (const bool is_ingress : {true, false})
     rows.add(catalog::acl(), rows.uuid_for(is_ingress ? "ingress.drop" : "egress.drop"),

@@ -31,7 +31,4 @@ bool joins_default_group(const Json& port);
 std::map<Uuid, std::string> closed_groups(const Store& store);
 void add_closed_group_rows(Call& call, const std::string& name, const RowPlan& earlier, RowSet& rows);
 
-/// True if the rows only lack the ACL for the replies of routers, which earlier releases did not write.
-bool only_adds_router_replies(const Store& store, const Draft::Id& owner, const RowChanges& changes);
-
 }  // namespace kiln::serve

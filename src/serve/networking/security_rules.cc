@@ -151,7 +151,7 @@ void add_security_rule_rows(Call& call, const Object* /*before*/, const Object* 
   else
     peers.add(v6, cidr_text(Prefix::parse(text(rule, "remote_ip_prefix")).value_or(Prefix{{v6, 0}, 0})));
   constexpr int kOvirtPriority = 1001;
-  const bool is_ovirts = is_like_ovirts(call, *group);
+  const bool is_ovirts = is_like_ovirts(call, *group) && call.settings.defaults > kFirstDefaults;
   rows.add_main(
       *after,
       in_stage_of(is_ovirts, network::security_acl(port_group_name(call, *group), is_ingress,

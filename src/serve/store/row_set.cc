@@ -107,7 +107,8 @@ void RowSet::set_default_options(const Uuid& uuid, const TextMap& options) {
     if (word.starts_with(prefix)) keys[word.substr(prefix.size())];
   std::vector<std::string> note;
   for (const auto& [name, value] : options)
-    if (keys.contains(name) || ovsdb::column(stored, "options").find(name) == nullptr) {
+    if (keys.contains(name) || (ovsdb::column(stored, "options").find(name) == nullptr &&
+                                store_.settings().defaults > kFirstDefaults)) {
       keys[name] = value;
       note.push_back(prefix + name);
     }

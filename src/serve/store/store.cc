@@ -79,15 +79,26 @@ void Store::set_own_settings(Settings settings) {
   Store::end_update();
 }
 
+void Store::use_current_defaults() {
+  Json all = Json::parse(proposal_);
+  all[kDefaultsKey] = settings_.defaults = std::max(settings_.defaults, kCurrentDefaults);
+  proposal_ = to_text(all);
+}
+
 ovsdb::Operation Store::publication(bool is_from_server) const {
-  return PublishedSettings{.text = own_.shared, .written = own_.written, .is_from_server = is_from_server}
+  // A server may have started before the first apply.
+  return PublishedSettings{.text = is_from_server ? settings_for_server(own_, published_, *this) : proposal_,
+                           .written = own_.written,
+                           .is_from_server = is_from_server}
       .write(row(catalog::dns(), PublishedSettings::row_uuid()));
 }
 
 void Store::follow_settings() {
   published_ = PublishedSettings::read(row(catalog::dns(), PublishedSettings::row_uuid()));
-  settings_ =
-      published_ && purpose_ == Purpose::serving ? own_.with_shared(published_->text).value_or(own_) : own_;
+  proposal_ = settings_for_server(own_, published_, *this);
+  const std::string& in_force = published_ && purpose_ == Purpose::serving ? published_->text : proposal_;
+  if (in_force != settings_.shared) ++settings_changes_;
+  settings_ = own_.with_shared(in_force).value_or(own_);
   // Objects without a record are decoded with the settings.
   for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_switch_port()})
     for (const auto& [uuid, columns] : rows_of(*kind))
@@ -253,7 +264,7 @@ void Store::index_declared_subnets(const Uuid& network) {
   const DeclaredNetwork* const known = declared(network);
   if (known == nullptr) return;
   for (Json subnet : known->subnets) {
-    const Uuid id = derived_uuid(network.text() + text(subnet, "cidr"));
+    const Uuid id = declared_subnet_id(network, subnet);
     subnet.update({{"id", id.text()}, {"network_id", network.text()}, {"project_id", kDefaultProject}});
     add_fallbacks(resource_of(Type::subnet).attributes, subnet);
     declared_subnets_[id] = std::move(subnet);
@@ -263,8 +274,25 @@ void Store::index_declared_subnets(const Uuid& network) {
 
 const DeclaredNetwork* Store::declared(const Uuid& network) const {
   const std::string* const mark = rows::mark_of(columns_of(catalog::logical_switch(), network));
-  const auto known = mark == nullptr ? settings_.declared.end() : settings_.declared.find(*mark);
-  return known == settings_.declared.end() ? nullptr : &known->second;
+  // The published settings lack a switch that an apply has just created.
+  for (const Settings* settings : {&settings_, &own_})
+    if (mark != nullptr && settings->declared.contains(*mark)) return &settings->declared.at(*mark);
+  return nullptr;
+}
+
+/// When subnets are merged or split, only one of them can keep its id.
+void Store::follow_declared_subnets(Type type, Json& doc) const {
+  const Uuid network =
+      Uuid::parse(text(doc, type == Type::port ? "network_id" : "floating_network_id")).value_or(Uuid{});
+  const DeclaredNetwork* const known = declared(network);
+  if (known == nullptr) return;
+  const auto follow = [&](Json& holder, const char* address) {
+    for (const Json& subnet : known->subnets)
+      if (holder.is_object() && prefix_in(subnet, "cidr").contains(ip_in(holder, address)))
+        holder["subnet_id"] = declared_subnet_id(network, subnet).text();
+  };
+  if (type != Type::port) return follow(doc, "floating_ip_address");
+  for (Json& fixed : doc["fixed_ips"]) follow(fixed, "ip_address");
 }
 
 std::optional<Object> Store::decode(Type type, const Uuid& uuid) const {
@@ -279,6 +307,7 @@ std::optional<Object> Store::decode(Type type, const Uuid& uuid) const {
   const std::string id = type == Type::port ? text_in(*found, "name") : uuid.text();
   if (!doc || text(*doc, "id") != id) return std::nullopt;
   if (settings_.is_ovirt) apply_ovirt_changes(*this, type, uuid, *found, *doc);
+  if (type == Type::port || type == Type::floating_ip) follow_declared_subnets(type, *doc);
   return Object{.doc = std::move(*doc), .row = uuid};
 }
 

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "ovsdb/client.h"
-#include "resources/provider/published_settings.h"
 #include "rows/store.h"
+#include "serve/applied.h"
 #include "serve/settings.h"
 #include "serve/store/address_index.h"
 #include "serve/store/object.h"
@@ -23,8 +23,6 @@
 #include "serve/store/reference_index.h"
 
 namespace kiln::serve {
-
-using resources::PublishedSettings;
 
 /// The rows of the northbound database, with indexes of the objects in them. Rows that are not valid objects
 /// are left out of the indexes.
@@ -51,6 +49,10 @@ class Store : public rows::RowStore {
   const Settings& own_settings() const { return own_; }
   void set_own_settings(Settings settings);
   const std::optional<PublishedSettings>& published() const { return published_; }
+  /// The text that it would publish: settings_for_server().
+  const std::string& proposal() const { return proposal_; }
+  /// For an inspection: from now on, the rows should be those of this release.
+  void use_current_defaults();
   /// The operation that publishes its own settings.
   ovsdb::Operation publication(bool is_from_server) const;
 
@@ -83,6 +85,8 @@ class Store : public rows::RowStore {
   const std::set<Uuid>& members_of(const Uuid& holder) const { return references_.members_of(holder); }
   /// It grows whenever a DHCP option set of a configuration changes. Ports of the API use those.
   std::size_t declared_dhcp_changes() const { return declared_dhcp_changes_; }
+  /// It grows whenever the settings in force change.
+  std::size_t settings_changes() const { return settings_changes_; }
   const AddressIndex& addresses() const { return addresses_; }
   /// Null unless the switch is in the configuration.
   const DeclaredNetwork* declared(const Uuid& network) const;
@@ -111,11 +115,14 @@ class Store : public rows::RowStore {
   void forget(const Uuid& uuid);
   void index_declared_subnets(const Uuid& network);
   void follow_settings();
+  void follow_declared_subnets(Type type, Json& doc) const;
 
   const Purpose purpose_;
   Settings own_;
   Settings settings_;
   std::optional<PublishedSettings> published_;
+  std::string proposal_;
+  std::size_t settings_changes_ = 0;
   ReferenceIndex references_;
   std::map<std::string, std::set<Uuid>> changed_;  ///< by table, since the last end_update()
   std::unordered_map<Uuid, Entry> entries_;

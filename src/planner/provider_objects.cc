@@ -1,0 +1,297 @@
+#include "planner/provider_objects.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <list>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/address_pool.h"
+#include "base/text.h"
+#include "catalog/catalog.h"
+#include "config/provider_files.h"
+#include "model/bgp.h"
+#include "network/ports.h"
+#include "planner/changes.h"
+#include "resources/nb/api_sequence.h"
+#include "resources/nb/rows.h"
+#include "resources/provider/gateways.h"
+#include "resources/provider/object_name.h"
+#include "resources/provider/provider.h"
+#include "resources/steps.h"
+#include "serve/applied.h"
+#include "serve/reconcile.h"
+
+namespace kiln::planner {
+namespace {
+
+using resources::PublishedSettings;
+using serve::Json;
+using serve::member;
+
+const ovsdb::Row* settings_row(const Facts& facts) {
+  return resources::find_row(resources::rows_seen(facts, catalog::dns()), PublishedSettings::row_uuid());
+}
+
+/// An empty object if there are none.
+Json settings_in(const ovsdb::Row* row) {
+  const std::optional<PublishedSettings> published = PublishedSettings::read(row);
+  return published ? Json::parse(published->text) : Json::object();
+}
+
+std::vector<Probe> store_probes() {
+  std::vector<Probe> probes;
+  for (const RowKind* kind : serve::Store::row_kinds())
+    probes.push_back({kCluster, resources::look_of(*kind)});
+  return probes;
+}
+
+/// "switch ext": "203.0.113.0/24 via 203.0.113.1, external, settings 1a2b3c4d", and the version.
+State state_of(const Json& settings) {
+  State state;
+  if (serve::flag(settings, serve::kAppliedKey))
+    state[resources::kProviderDefaults] = std::to_string(serve::number(settings, serve::kDefaultsKey));
+  for (const auto& [mark, network] : member(settings, "networks").items()) {
+    std::vector<std::string> parts;
+    for (const Json& subnet : member(network, "subnets"))
+      parts.push_back(serve::text(subnet, "cidr") + (member(subnet, "gateway_ip").is_null() ? "" : " via ") +
+                      serve::text(subnet, "gateway_ip"));
+    for (const char* key : {"shared", "external"})
+      if (serve::flag(network, key)) parts.emplace_back(key);
+    parts.push_back(
+        fmt::format("settings {:08x}", stable_number(mark + serve::to_text(network)) & 0xffffffffU));
+    state["switch " + mark.substr(mark.find('/') + 1)] = join(parts, ", ");
+  }
+  return state;
+}
+
+/// The live rows, with the changes that the provider's rows depend on.
+struct RowsToFollow {
+  std::list<ovsdb::Transaction> transactions;
+  rows::Overlay rows;
+  std::vector<resources::Need> needs;
+
+  RowsToFollow(const resources::Context& context, const resources::Resources& all, Random& random)
+      : rows(resources::northbound_rows(context.facts)) {
+    const ResourceId gateways = resources::provider_gateways_id(context.desired.cluster.name);
+    needs = {{resources::listener_id(Database::northbound), "the northbound database must exist first"},
+             {gateways, "the gateways of the network provider move first"}};
+    std::set<ResourceId> localnets;
+    for (const network::Row& on : resources::live_model(context).all(catalog::logical_switch()))
+      for (const network::Row* port : resources::live_model(context).localnets_of(on))
+        localnets.insert({port->kind->name, std::string(port->marked_key())});
+    for (const auto& [key, port] : context.desired.rows_of(catalog::logical_switch_port()))
+      if (port.text("type") == "localnet") localnets.insert(resources::row_id(port));
+    for (const auto& resource : all)
+      if (resource->id().kind == catalog::logical_switch().name) add(*resource, context.facts, random);
+    // A DHCP option set is deleted only after the provider's ports have left it.
+    for (const auto& resource : all)
+      if (const ResourceId& id = resource->id();
+          localnets.contains(id) || id == gateways ||
+          (id.kind == catalog::dhcp_options().name && resource->wanted()))
+        add(*resource, context.facts, random);
+  }
+
+  void add(const resources::Resource& resource, const Facts& facts, Random& random) {
+    const Change change = change_of(resource, facts);
+    if (change.verb == Verb::none || change.verb == Verb::defer) return;
+    resources::Steps steps = resource.steps(change, facts, random);
+    if (!steps) return;
+    for (Step& step : *steps)
+      for (Action& action : step.actions)
+        if (auto* const transact = std::get_if<Transact>(&action))
+          rows.apply(transactions.emplace_back(std::move(transact->transaction)));
+    // A switch that can be deleted has no port of the provider.
+    if (change.verb != Verb::remove || change.id.kind != catalog::logical_switch().name)
+      needs.push_back({change.id, "the rows of the network provider depend on it"});
+  }
+
+  std::map<Uuid, serve::SwitchMarks> switches(const Facts& facts) const {
+    const auto mark = [](const ovsdb::Row* row) {
+      return row == nullptr ? "" : column(*row, "external_ids").at(kOwnerKey).value_or("");
+    };
+    std::map<Uuid, serve::SwitchMarks> marks;
+    for (const auto& [uuid, row] : rows.rows(catalog::logical_switch().table))
+      marks[uuid] = {mark(resources::find_row(resources::rows_seen(facts, catalog::logical_switch()), uuid)),
+                     mark(row)};
+    return marks;
+  }
+};
+
+class ProviderObjectsResource : public resources::Resource {
+ public:
+  ProviderObjectsResource(const resources::Context& context, const resources::Resources& others,
+                          Random& random)
+      : Resource(resources::provider_rows_id(context.desired.cluster.name), kCluster,
+                 context.desired.provider.places.self) {
+    if (const auto why = resources::why_unknown(context.facts, store_probes()))
+      seen_ = Unknown{*why};
+    else if (const Result<> compared = compare(context, others, random); !compared)
+      seen_ = resources::Foreign{compared.error().text(), Reason::not_possible};
+  }
+
+  std::vector<Probe> probes() const override { return store_probes(); }
+  std::optional<State> wanted() const override { return wanted_; }
+  resources::Observation observe(const Facts& /*facts*/) const override { return seen_; }
+
+  resources::Steps steps(const Change& change, const Facts& /*facts*/, Random& /*random*/) const override {
+    Step step = resources::make_step(
+        change, "write",
+        objects_ > 0
+            ? "update the rows of " + count_of(objects_, "object", "objects") + " of the network provider"
+        : wanted_ ? "describe the switches to the network provider"
+                  : "delete the settings of the network provider");
+    step.actions.emplace_back(Transact{Database::northbound, transaction_});
+    step.risk = objects_ > 0 ? Risk::data_plane : Risk::none;
+    return resources::only(std::move(step));
+  }
+
+ private:
+  Result<> compare(const resources::Context& context, const resources::Resources& others, Random& random) {
+    const Facts& facts = context.facts;
+    const ovsdb::Row* const row = settings_row(facts);
+    const Json published = settings_in(row);
+    if (row != nullptr) seen_ = state_of(published);
+    RowsToFollow planned(context, others, random);
+    needs_ = std::move(planned.needs);
+    KILN_TRY_ASSIGN(const serve::Settings own, provider_settings(context.desired, facts));
+    const Json next = serve::settings_for_apply(own, config::provider_networks(context.desired, true),
+                                                published, planned.switches(facts));
+    wanted_ = state_of(next);
+    const PublishedSettings applied{
+        .text = serve::to_text(next),
+        .written = PublishedSettings::read(row).value_or(PublishedSettings()).written,
+        .is_from_server = false};
+    transaction_ = {applied.write(row)};
+    if (resources::find_row(resources::rows_seen(facts, catalog::dns()), resources::api_sequence::row_uuid()))
+      transaction_.emplace_back(
+          resources::api_sequence::replace(fmt::format("apply-{:x}", stable_number(applied.text)), false));
+    bool has_objects = false;
+    if (has_provider_rows(facts) && (next != published || !planned.transactions.empty())) {
+      planned.rows.apply(planned.transactions.emplace_back(transaction_));
+      serve::Store store(own.with_shared(applied.text).value_or(own), serve::Store::Purpose::inspection);
+      fill_store(store, facts, planned.rows);
+      has_objects = serve::has_objects(store);
+      KILN_TRY(add_corrections(store));
+    }
+    if (!has_objects && next["networks"].empty() && (row == nullptr || context.options.destroys)) {
+      wanted_.reset();
+      transaction_ = {ovsdb::Delete{catalog::dns().table, ovsdb::by_uuid(PublishedSettings::row_uuid())}};
+    }
+    return {};
+  }
+
+  Result<> add_corrections(const serve::Store& store) {
+    serve::Outcome<serve::Reconciliation> found = serve::reconcile(store);
+    if (!found) return fail(ErrorCode::failed, found.error().message);
+    std::map<std::string, std::vector<std::string>> changes;
+    for (const serve::Difference& one : found->differences)
+      for (const std::string& change : one.changes) changes[one.subject()].push_back(change);
+    objects_ = changes.size();
+    for (const auto& [subject, lines] : changes) wanted_->emplace(subject, join(lines, "; "));
+    // No address is allocated, and other steps may add ports to these switches.
+    for (ovsdb::Operation& operation : found->transaction)
+      if (const auto* const wait = std::get_if<ovsdb::Wait>(&operation);
+          wait == nullptr || wait->columns != std::vector<std::string>{"ports"})
+        transaction_.push_back(std::move(operation));
+    return {};
+  }
+
+  resources::Observation seen_ = Absent{};
+  std::optional<State> wanted_ = State();
+  ovsdb::Transaction transaction_;
+  std::size_t objects_ = 0;
+};
+
+bool is_in_a_subnet(const Json& settings, const network::Row& on, const Ip& ip) {
+  const std::string mark = on.column("external_ids").at(kOwnerKey).value_or("");
+  return std::ranges::any_of(
+      member(member(member(settings, "networks"), mark), "subnets"),
+      [&](const Json& one) { return IpRange::hosts_of(serve::prefix_in(one, "cidr")).contains(ip); });
+}
+
+}  // namespace
+
+void add_provider_objects(const resources::Context& context, resources::Resources& resources,
+                          Random& random) {
+  const Desired& desired = context.desired;
+  if (!manages_rows(desired, context.placement) || !desired.network_errors.empty()) return;
+  const Json published = settings_in(settings_row(context.facts));
+  bool is_responsible = desired.provider.is_configured();
+  for (const auto& [mark, network] : member(published, "networks").items())
+    is_responsible = is_responsible || read_owner_mark(desired.cluster.name, mark);
+  const bool is_upgrade = !serve::flag(published, serve::kAppliedKey) ||
+                          serve::number(published, serve::kDefaultsKey) < kCurrentDefaults;
+  if (is_responsible && !(is_upgrade && context.options.leaves_upgrades))
+    resources.push_back(std::make_unique<ProviderObjectsResource>(context, resources, random));
+}
+
+std::vector<Loss> stranded_addresses(const resources::Context& context, const network::Model& after) {
+  const network::Row* const planned = after.find(catalog::dns(), PublishedSettings::row_uuid());
+  if (planned == nullptr || planned->columns == settings_row(context.facts)) return {};
+  const Json now = settings_in(settings_row(context.facts));
+  const Json next = settings_in(planned->columns);
+  std::vector<Loss> losses;
+  for (const network::Row& port : resources::live_model(context).all(catalog::logical_switch_port())) {
+    const network::Row* const later = after.find(*port.kind, port.uuid);
+    if (port.manager() != network::Manager::provider || port.parent == nullptr || later == nullptr) continue;
+    // The ports of routers and floating IPs have their addresses only in this key.
+    const std::string held = port.column("external_ids").at(network::kAllocatedKey).value_or("");
+    std::vector<Ip> ips = network::ips_of(port);
+    for (const std::string& word : words_of(held)) ips.push_back(Ip::parse(word).value_or(Ip()));
+    for (const Ip& ip : std::set(ips.begin(), ips.end()))
+      if (is_in_a_subnet(now, *port.parent, ip) && !is_in_a_subnet(next, *later->parent, ip))
+        losses.push_back(
+            {held.empty() ? port.parent->label() + '/' + resources::name_for_people(port) : ip.text(),
+             "the subnet of its address " + ip.text(),
+             "no subnet of the switch will have this address of the API",
+             "keep a subnet that has it, or first move or delete the object through the API",
+             Loss::Status::refused});
+  }
+  return losses;
+}
+
+Result<serve::Settings> provider_settings(const Desired& desired, const Facts& facts) {
+  const auto published = PublishedSettings::read(settings_row(facts));
+  ProviderSpec provider = desired.provider;
+  // `kiln serve --compat` may have set it.
+  if (published && !provider.places.has("compat")) provider.compat = published->compat();
+  if (desired.mode() == Mode::sandbox) config::fit_to_sandbox(provider);
+  KILN_TRY_ASSIGN(serve::Settings settings,
+                  serve::Settings::from(provider, config::provider_networks(desired)));
+  return published && !provider.is_configured() ? settings.with_shared(published->text).value_or(settings)
+                                                : settings;
+}
+
+bool has_provider_rows(const Facts& facts) {
+  return std::ranges::any_of(serve::Store::row_kinds(), [&](const RowKind* kind) {
+    const RowsSeen* const seen = resources::rows_seen(facts, *kind);
+    if (seen == nullptr) return false;
+    const auto first = seen->marks().lower_bound(kApiOwner);
+    return first != seen->marks().end() && first->first.starts_with(kApiOwner);
+  });
+}
+
+void fill_store(serve::Store& store, const Facts& facts, const rows::Overlay& rows) {
+  ovsdb::Schema schema;
+  for (const RowKind* kind : store.kinds())
+    if (const RowsSeen* const seen = resources::rows_seen(facts, *kind))
+      for (const std::string& column : resources::look_of(*kind).columns)
+        if (std::ranges::count(seen->lacking().columns, column) == 0) schema.tables[kind->table][column] = {};
+  store.reset(schema);
+  for (const auto& [table, columns] : schema.tables)
+    for (const auto& [uuid, row] : rows.rows(table)) store.put(table, uuid, *row);
+  // The database deletes a member that has left its group.
+  for (const auto& [uuid, row] : rows.rows(catalog::ha_chassis().table))
+    if (store.parents_of(catalog::ha_chassis(), uuid).empty()) store.erase(catalog::ha_chassis().table, uuid);
+  store.end_update();
+}
+
+}  // namespace kiln::planner

@@ -1,0 +1,184 @@
+#!/usr/bin/env bats
+# The network provider acts only on what was applied, and a plan covers the rows of its objects.
+# shellcheck disable=SC2016,SC2154 # messages contain backticks; provider.bash sets its own
+
+load provider
+
+api() { PYTHONPATH=$root/tests/sandbox/provider /usr/bin/python3 -c "from networking import *; api = Client('admin')
+def named(collection, name): return api.list(collection, 'name=' + name)[0]
+$1"; }
+
+# A port on the configured switch `web`, and a router with a floating IP on `ext`.
+cloud() {
+  existing_ovn
+  map_physnet public
+  provider_configuration 'shared-networks = ["web"]' 'external-networks = ["ext"]' > "$file"
+  cat >> "$file" << TOML
+[southbound]
+remote = "$OVN_SB_DB"
+[switches.ext]
+subnet = "203.0.113.0/25"
+gateway = "203.0.113.1"
+physnet = "public"
+dhcp = false
+[switches.web]
+subnet = "10.0.0.0/24"
+router = "edge"
+[routers.edge]
+TOML
+  apply
+  serve
+  api '
+ext = named("networks", "ext")["id"]
+router = api.create("routers", name="tenant", external_gateway_info={"network_id": ext})
+inner = api.subnet("10.1.0.0/24", name="inner")
+api.attach(router, subnet_id=inner["id"])
+api.create("floatingips", floating_network_id=ext, floating_ip_address="203.0.113.100", port_id=api.port(inner)["id"])
+api.create("ports", name="vm", network_id=named("networks", "web")["id"], fixed_ips=[{"ip_address": "10.0.0.200"}],
+           extra_dhcp_opts=[{"opt_name": "mtu", "opt_value": "1300"}])'
+  ovn-nbctl --wait=hv sync
+  eventually 30 is_held_by sandbox
+}
+
+is_held_by() { ovn-nbctl --bare --columns=status list Logical_Router_Port | grep -q "hosting-chassis=$1"; }
+gateways_are() { [ "$(ovn-nbctl --bare --columns=chassis_name list HA_Chassis | sort -u | xargs)" = "$1" ]; }
+next_hops() { ovn-nbctl --bare --columns=nexthop list Logical_Router_Static_Route | xargs; }
+subnets() { api 'print(json.dumps(api.list("subnets", "fields=id&fields=cidr&fields=gateway_ip&fields=name&fields=shared")))'; }
+subnet_ids() { api 'print(sorted(subnet["id"] for subnet in api.list("subnets")))'; }
+reloads() { grep -c '^reloaded' "$log" || true; }
+has_reloaded_since() { (($(reloads) > $1)); }
+
+# save SED-SCRIPT: edits the configuration, and waits until the server has acted on it.
+save() {
+  local before
+  before=$(reloads)
+  sed -i "$1" "$file"
+  eventually 30 has_reloaded_since "$before"
+  # The second reload starts after the first has finished.
+  echo '# again' >> "$file"
+  eventually 30 has_reloaded_since "$((before + 1))"
+}
+
+restart() {
+  end_servers
+  serve
+}
+
+# bats test_tags=smoke
+@test "a saved gateway changes nothing before the apply, whose plan shows the rows and the loss" {
+  cloud
+  before=$(subnets)
+  save 's/203.0.113.1"/203.0.113.11"/'
+  restart
+  [ "$(next_hops)" = 203.0.113.1 ]
+  [ "$(subnets)" = "$before" ]
+  run -0 kiln provider sync --check
+  run -2 kiln plan --detailed-exitcode --out saved.plan
+  shows 'router/tenant loses its next hop 203.0.113.1*router tenant*create static route*update the rows of 1 object'
+  run -0 kiln apply saved.plan
+  [ "$(next_hops)" = 203.0.113.11 ]
+  [[ $(subnets) == *203.0.113.11* ]]
+  assert_converged
+  restart
+  run -1 grep corrected "$log"
+}
+
+@test "a switch that is renamed in the file stays as it is applied, and keeps its subnet through the apply" {
+  cloud
+  before=$(subnets) ids=$(subnet_ids)
+  save 's/"web"/"front"/; s/^\[switches.web\]/[switches.front]\nmoved = "web"/'
+  member_port() { api "assert Client('alice').create('ports', network_id=named('networks', '$1')['id'])['fixed_ips']"; }
+  member_port web
+  restart
+  member_port web
+  [ "$(subnets)" = "$before" ]
+  run -0 apply
+  member_port front
+  [ "$(subnet_ids)" = "$ids" ]
+  assert_converged
+  kiln provider sync --check
+}
+
+@test "objects follow a subnet that grows, also without a server, and keep its id" {
+  cloud
+  ids=$(subnet_ids)
+  end_servers
+  sed -i 's|203.0.113.0/25|203.0.113.0/24|; s|10.0.0.0/24|10.0.0.0/23|' "$file"
+  run -0 apply
+  [[ $output != *loses* ]]
+  ovn-nbctl --bare --columns=networks list Logical_Router_Port | grep -qx '203.0.113.[0-9]*/24'
+  [ "$(ovn-nbctl --bare --columns=cidr list DHCP_Options | grep -cx 10.0.0.0/23)" = 2 ]
+  assert_converged
+  kiln provider sync --check
+  serve
+  [ "$(subnet_ids)" = "$ids" ]
+  api 'api.attach(named("routers", "tenant"), subnet_id=api.subnet("10.2.0.0/24")["id"])'
+  ovn-nbctl --bare --columns=logical_ip find NAT type=snat | grep -qx 10.2.0.0/24
+}
+
+@test "a plan that leaves an address of the API without its subnet is refused" {
+  cloud
+  sed -i 's|203.0.113.0/25|203.0.113.0/26|; s|10.0.0.0/24|10.0.0.0/25|' "$file"
+  run -4 apply
+  shows '--allow-loss 203.0.113.100 --allow-loss web/vm'
+  [[ $(subnets) == *203.0.113.0/25* ]]
+  sed -i 's|10.0.0.0/25|10.0.0.0/24|' "$file"
+  run -0 kiln apply --auto-approve --allow-loss 203.0.113.100
+  [[ $(subnets) == *203.0.113.0/26* ]]
+}
+
+@test "the DHCP options of a port follow those of its configured switch in the same apply" {
+  cloud
+  end_servers
+  sed -i 's/^router = "edge"/&\ndns-servers = ["192.0.2.53"]/' "$file"
+  run -0 apply
+  shows 'port vm*dns_server'
+  [ "$(ovn-nbctl --bare --columns=options list DHCP_Options | grep -c 192.0.2.53)" = 2 ]
+  kiln provider sync --check
+}
+
+@test "neither a reload nor a start takes a working gateway, until the loss is accepted" {
+  cloud
+  save 's/^gateway-nodes = .*/gateway-nodes = ["sandbxo"]\nquotas.network = 0/'
+  grep 'keeping the previous gateway nodes.*works on sandbox.*--allow-loss router/tenant' "$log"
+  api 'Client("alice").expect(409, "POST", "networks", {"network": {}})'
+  restart
+  api 'api.create("routers", name="new", external_gateway_info={"network_id": named("networks", "ext")["id"]})'
+  gateways_are sandbox
+  run ! apply
+  shows 'there is no chassis sandbxo'
+  run -4 kiln provider sync --auto-approve
+  shows 'kiln provider sync --auto-approve*--allow-loss router/tenant'
+  gateways_are sandbox
+  run -0 kiln provider sync --auto-approve --allow-loss 'router/*'
+  gateways_are sandbxo
+  # A gateway that does not work can always move.
+  ovn-nbctl --wait=hv sync
+  save 's/sandbxo/sandbox/'
+  gateways_are sandbox
+}
+
+@test "a reload moves a gateway only to a chassis that is seen to have the physical network" {
+  cloud
+  ovn-sbctl chassis-add other geneve 127.0.0.9
+  save 's/^gateway-nodes = .*/gateway-nodes = ["other"]/'
+  grep 'other lacks physical network public' "$log"
+  gateways_are sandbox
+  ovn-sbctl set Chassis other other_config:ovn-bridge-mappings=public:br-ex
+  sed '/^\[southbound\]/,+1d' "$file" > blind.toml
+  end_servers
+  serve blind.toml
+  grep 'cannot see whether another chassis can hold it: there is no \[southbound\]' "$log"
+  gateways_are sandbox
+  restart
+  gateways_are other
+}
+
+@test "destroy deletes the settings that only an apply has written" {
+  existing_ovn
+  { provider_configuration; printf '[switches.web]\nsubnet = "10.0.0.0/24"\n'; } > "$file"
+  apply
+  ovn-nbctl list DNS | grep -q kiln-api-settings
+  run -0 kiln destroy --name cloud
+  [ -z "$(ovn-nbctl list DNS)" ]
+}
