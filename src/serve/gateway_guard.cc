@@ -51,6 +51,20 @@ std::string first_existing(const Priorities& members, const Mappings& mappings) 
   return best.second;
 }
 
+/// False if the router's inner networks have only its own ports, and those of guests that are down.
+bool may_have_guests(const Store& store, const Object& router) {
+  for (const Uuid& own : store.rows_with(Type::port, "device_id", router.id()))
+    if (const std::optional<Object> port = store.load(Type::port, own);
+        port && text(port->doc, "device_owner") == kInterfaceOwner)
+      for (const Uuid& on : store.parents_of(catalog::logical_switch_port(), own))
+        for (const Uuid& other :
+             ovsdb::column(store.columns_of(catalog::logical_switch(), on), "ports").as_uuids())
+          if (const ovsdb::Row& row = store.columns_of(catalog::logical_switch_port(), other);
+              other != own && (!text_in(row, "type").empty() || ovsdb::column(row, "up").as_bool() != false))
+            return true;
+  return false;
+}
+
 /// Why the gateway that is this port would stop working, or "".
 std::string why_gateway_stops(const Store& store, const Object& port, const Object& router,
                               const std::function<const Mappings&()>& mappings) {
@@ -77,6 +91,7 @@ std::string why_gateway_stops(const Store& store, const Object& port, const Obje
   const auto lacks_physnet = [&](const std::string& chassis) {
     return !physnet.empty() && !mappings()->at(chassis).contains(',' + physnet + ':');
   };
+  if (!mappings() && !may_have_guests(store, router)) return "";
   if (!mappings())
     return fmt::format("works on {}, and kiln cannot see whether another chassis can hold it: {}", active,
                        mappings().error().text());

@@ -98,11 +98,11 @@ is_upgraded_by() { # COMMAND…
   serve --auth none
   [ "$(api_rows)" = "$before" ]
   run -0 kiln status
-  shows "rows of an earlier release"
+  shows "new settings or rows for the network provider"
   run -0 kiln provider sync --check
   shows "icmp4.type == {0, 3, 11}"
   # Damage is a problem all the same, and a server repairs only that.
-  ovn-nbctl clear Logical_Router "$(ovn-nbctl --bare --columns=_uuid list Logical_Router)" nat
+  ovn-nbctl clear Logical_Router "$(ovn-nbctl --bare --columns=_uuid find Logical_Router 'nat!=[]' | head -n 1)" nat
   run -1 kiln status
   run -2 kiln provider sync --check
   end_servers

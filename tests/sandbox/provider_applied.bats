@@ -26,7 +26,7 @@ subnet = "10.0.0.0/24"
 router = "edge"
 [routers.edge]
 TOML
-  apply
+  apply > /dev/null 2>&1
   serve
   api '
 ext = named("networks", "ext")["id"]
@@ -118,12 +118,12 @@ restart() {
 
 @test "a plan that leaves an address of the API without its subnet is refused" {
   cloud
-  sed -i 's|203.0.113.0/25|203.0.113.0/26|; s|10.0.0.0/24|10.0.0.0/25|' "$file"
+  api 'api.create("ports", name="out", network_id=named("networks", "ext")["id"], fixed_ips=[{"ip_address": "203.0.113.63"}])'
+  sed -i 's|203.0.113.0/25|203.0.113.0/26|' "$file"
   run -4 apply
-  shows '--allow-loss 203.0.113.100 --allow-loss web/vm'
+  shows '--allow-loss 203.0.113.100 --allow-loss ext/out'
   [[ $(subnets) == *203.0.113.0/25* ]]
-  sed -i 's|10.0.0.0/25|10.0.0.0/24|' "$file"
-  run -0 kiln apply --auto-approve --allow-loss 203.0.113.100
+  run -0 apply --allow-loss 203.0.113.100 --allow-loss ext/out
   [[ $(subnets) == *203.0.113.0/26* ]]
 }
 
@@ -166,6 +166,9 @@ restart() {
   gateways_are sandbox
   ovn-sbctl set Chassis other other_config:ovn-bridge-mappings=public:br-ex
   sed '/^\[southbound\]/,+1d' "$file" > blind.toml
+  guest=$(api 'print(api.list("floatingips")[0]["port_id"])')
+  ovs-vsctl add-port br-int guest -- set Interface guest type=dummy "external_ids:iface-id=$guest"
+  ovn-nbctl --timeout 60 wait-until Logical_Switch_Port "$guest" up=true
   end_servers
   serve blind.toml
   grep 'cannot see whether another chassis can hold it: there is no \[southbound\]' "$log"

@@ -99,6 +99,10 @@ void Store::follow_settings() {
   const std::string& in_force = published_ && purpose_ == Purpose::serving ? published_->text : proposal_;
   if (in_force != settings_.shared) ++settings_changes_;
   settings_ = own_.with_shared(in_force).value_or(own_);
+  // An address that the next apply needs must not go to the API meanwhile.
+  for (auto& [mark, network] : settings_.declared)
+    if (const auto own = own_.declared.find(mark); own != own_.declared.end())
+      network.reserved.insert(own->second.reserved.begin(), own->second.reserved.end());
   // Objects without a record are decoded with the settings.
   for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_switch_port()})
     for (const auto& [uuid, columns] : rows_of(*kind))
