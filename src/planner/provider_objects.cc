@@ -174,7 +174,8 @@ class ProviderObjectsResource : public resources::Resource {
       transaction_.emplace_back(
           resources::api_sequence::replace(fmt::format("apply-{:x}", stable_number(applied.text)), false));
     bool has_objects = false;
-    if (has_provider_rows(facts) && (next != published || !planned.transactions.empty())) {
+    if (has_provider_rows(facts) &&
+        (next != published || !planned.transactions.empty() || context.options.destroys)) {
       planned.rows.apply(planned.transactions.emplace_back(transaction_));
       serve::Store store(own.with_shared(applied.text).value_or(own), serve::Store::Purpose::inspection);
       fill_store(store, facts, planned.rows);

@@ -31,6 +31,14 @@ bool is_of_first_release(const rows::RowStore& rows) {
   return has_objects(rows);
 }
 
+/// How many of a switch's DHCP option sets exist, less those that do not.
+int evidence_for(const Json& network, const rows::RowStore& rows) {
+  int evidence = 0;
+  for (const Json& mark : member(network, "dhcp_marks"))
+    evidence += rows.marked(catalog::dhcp_options(), text(mark)).empty() ? -1 : 1;
+  return evidence;
+}
+
 void keep_subnet_ids(const Uuid& network, Json earlier, Json& subnets) {
   std::vector<Json*> waiting;
   for (Json& subnet : subnets) waiting.push_back(&subnet);
@@ -40,7 +48,8 @@ void keep_subnet_ids(const Uuid& network, Json earlier, Json& subnets) {
       const Uuid derived = declared_subnet_id(network, *subnet);
       const auto old = std::ranges::find_if(earlier, [&](const Json& one) {
         return may_overlap ? overlap(prefix_in(one, "cidr"), prefix_in(*subnet, "cidr"))
-                           : declared_subnet_id(network, one) == derived || one["cidr"] == subnet->at("cidr");
+                           : declared_subnet_id(network, one) == derived ||
+                                 text(one, "cidr") == text(*subnet, "cidr");
       });
       if (old == earlier.end()) return false;
       if (const Uuid id = declared_subnet_id(network, *old); id != derived) (*subnet)["id"] = id.text();
@@ -66,11 +75,14 @@ std::string settings_for_server(const Settings& own, const std::optional<Publish
                                 const rows::RowStore& rows) {
   Json all = Json::parse(own.shared);
   const Json last = published ? Json::parse(published->text) : Json::object();
-  // An earlier release applies to a deployed server through its files.
-  const bool has_applied_files = own.written != 0 && !flag(last, kAppliedKey);
+  // An earlier release told only a deployed server of an apply, through its files.
+  const auto was_applied_since = [&](const Json& network, const Json& earlier) {
+    return !flag(last, kAppliedKey) &&
+           (own.written != 0 || evidence_for(network, rows) > evidence_for(earlier, rows));
+  };
   Json networks = member(last, "networks").is_object() ? last["networks"] : Json::object();
   for (const auto& [mark, network] : member(all, "networks").items())
-    if (networks.contains(mark) && networks[mark].is_object() && !has_applied_files)
+    if (networks.contains(mark) && networks[mark].is_object() && !was_applied_since(network, networks[mark]))
       networks[mark].update({{"shared", flag(network, "shared")}, {"external", flag(network, "external")}});
     else if (!rows.marked(catalog::logical_switch(), mark).empty())
       networks[mark] = network;

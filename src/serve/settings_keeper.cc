@@ -36,12 +36,12 @@ bool has_other_settings(const Store& store) {
   return store.published() && store.published()->text != store.proposal();
 }
 
-Outcome<Answer> publish_settings(const Draft& draft) {
+Outcome<Answer> publish_settings(const Draft& draft, bool is_starting) {
   const Store& store = draft.store();
   const std::optional<PublishedSettings>& published = store.published();
   if (published ? is_outdated(store) ||
                       (!has_other_settings(store) && store.own_settings().written <= published->written)
-                : !has_objects(store) && store.settings().declared.empty())
+                : !has_objects(store) && (!is_starting || store.settings().declared.empty()))
     return Answer{};
   return Answer{.response = {}, .transaction = {store.publication(true)}};
 }
@@ -93,8 +93,10 @@ void SettingsKeeper::keep_working_gateways() {
 
 Outcome<> SettingsKeeper::publish_and_reconcile() {
   if (must_publish_) keep_working_gateways();
-  if (must_publish_) KILN_TRY(northbound_.write(guarded(publish_settings)));
-  must_publish_ = false;
+  if (must_publish_)
+    KILN_TRY(northbound_.write(
+        guarded([&](const Draft& draft) { return publish_settings(draft, is_starting_); })));
+  must_publish_ = is_starting_ = false;
   std::vector<Difference> differences;
   KILN_TRY(northbound_.write(guarded([&](const Draft& draft) -> Outcome<Answer> {
     KILN_TRY_ASSIGN(Reconciliation found, reconcile(draft.store()));

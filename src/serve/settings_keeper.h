@@ -40,6 +40,7 @@ class SettingsKeeper {
   const std::function<std::optional<Settings>()> reload_;
   const Log log_;
   bool must_publish_ = true;
+  bool is_starting_ = true;
   std::optional<Instant> due_;  ///< when to reconcile next
   std::optional<Instant> abandoned_since_;
   std::size_t dhcp_changes_ = 0;

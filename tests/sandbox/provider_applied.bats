@@ -35,7 +35,8 @@ inner = api.subnet("10.1.0.0/24", name="inner")
 api.attach(router, subnet_id=inner["id"])
 api.create("floatingips", floating_network_id=ext, floating_ip_address="203.0.113.100", port_id=api.port(inner)["id"])
 api.create("ports", name="vm", network_id=named("networks", "web")["id"], fixed_ips=[{"ip_address": "10.0.0.200"}],
-           extra_dhcp_opts=[{"opt_name": "mtu", "opt_value": "1300"}])'
+           extra_dhcp_opts=[{"opt_name": "mtu", "opt_value": "1300"}])
+api.create("ports", name="plain", network_id=named("networks", "web")["id"])'
   ovn-nbctl --wait=hv sync
   eventually 30 is_held_by sandbox
 }
@@ -105,7 +106,7 @@ restart() {
   end_servers
   sed -i 's|203.0.113.0/25|203.0.113.0/24|; s|10.0.0.0/24|10.0.0.0/23|' "$file"
   run -0 apply
-  [[ $output != *loses* ]]
+  [[ $output != *loses* && $output != *deferred* ]]
   ovn-nbctl --bare --columns=networks list Logical_Router_Port | grep -qx '203.0.113.[0-9]*/24'
   [ "$(ovn-nbctl --bare --columns=cidr list DHCP_Options | grep -cx 10.0.0.0/23)" = 2 ]
   assert_converged
@@ -175,6 +176,20 @@ restart() {
   gateways_are sandbox
   restart
   gateways_are other
+}
+
+@test "a server starts with a subnet that an earlier release has applied without telling it" {
+  cloud
+  end_servers
+  settings=$(ovn-nbctl --bare --columns=_uuid find DNS 'external_ids:kiln-owner="@api:settings/1"')
+  earlier=$(ovn-nbctl get DNS "$settings" external_ids:kiln-api-settings | sed 's/\\"applied\\":true,//')
+  sed -i 's|10.0.0.0/24|10.0.0.0/23|' "$file"
+  apply
+  ovn-nbctl set DNS "$settings" "external_ids:kiln-api-settings=$earlier"
+  serve
+  [[ $(subnets) == *10.0.0.0/23* ]]
+  [ -n "$(ovn-nbctl get Logical_Switch_Port "$(api 'print(named("ports", "plain")["id"])')" dhcpv4_options | tr -d '[]')" ]
+  kiln provider sync --check
 }
 
 @test "destroy deletes the settings that only an apply has written" {

@@ -1,4 +1,5 @@
 #include "resources/rows/referrers.h"
+#include "resources/provider/provider.h"
 
 #include <map>
 #include <string>
@@ -35,6 +36,19 @@ void add_unmanaged_referrers(const Context& context, const RowKind& kind, const 
           .emplace(target, std::string(kind.called) + ' ' +
                                column(row, kind.name_column).as_string().value_or(uuid.text()));
   }
+}
+
+/// The provider's ports follow the DHCP option sets of a switch that stays in the configuration.
+void add_api_ports(const Context& context, const RowKey& key, Referrers& found) {
+  for (const network::Row& port : live_model(context).all(catalog::logical_switch_port()))
+    if (const auto set = port.column(key.column).as_uuid();
+        set && port.manager() == network::Manager::provider) {
+      found.managed[*set] = {{.resource = provider_rows_id(context.desired.cluster.name),
+                              .reason = "ports of the network provider still use it"}};
+      if (context.desired.provider.is_configured() && port.parent != nullptr &&
+          port.parent->spec() != nullptr)
+        found.of_api.erase(*set);
+    }
 }
 
 /// The row of each wanted key, in an order that does not depend on hashes.
@@ -104,6 +118,7 @@ const Referrers& referrers_of(const Context& context, const RowKind& target) {
         if (seen == nullptr || key.refers_to == nullptr || &key.refers_to() != &target) continue;
         if (key.strong || context.desired.connects_directly())
           add_unmanaged_referrers(context, *kind, key, *seen, found);
+        if (&target == &catalog::dhcp_options()) add_api_ports(context, key, found);
         if (key.strong && key.opt_in) add_manual_references(context, *kind, key, *seen, found);
         if (key.strong) add_managed_referrers(context, *kind, key, *seen, found);
       }

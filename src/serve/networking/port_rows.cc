@@ -123,13 +123,14 @@ class HostPortRows {
       return address.second == nullptr || !uses_slaac(address.second->doc);
     });
     for (const auto& [ip, subnet] : by_need) {
+      if (ip.v6 != v6 || (subnet != nullptr && !has_dhcp(subnet->doc))) continue;
+      const std::optional<Uuid> shared = subnet == nullptr ? std::nullopt : dhcp_row_of(*subnet);
       if (const ovsdb::Row* row = store_.row(catalog::logical_switch_port(), port_.row);
-          ip.v6 == v6 && subnet == nullptr && row != nullptr) {
-        rows_.keep_rows("its subnet is missing");
+          !shared && row != nullptr) {
+        rows_.keep_rows(subnet == nullptr ? "its subnet is missing"
+                                          : "the DHCP options of its subnet are missing");
         return ovsdb::column(*row, v6 ? "dhcpv6_options" : "dhcpv4_options");
       }
-      if (ip.v6 != v6 || subnet == nullptr || !has_dhcp(subnet->doc)) continue;
-      const std::optional<Uuid> shared = dhcp_row_of(*subnet);
       if (!shared) continue;
       if (extra.empty()) return *shared;
       TextMap options = with_extra_options(
