@@ -22,6 +22,7 @@
 #include "health/works.h"
 #include "model/silence.h"
 #include "network/rules.h"
+#include "ovsdb/northd_recompute.h"
 #include "planner/planner.h"
 #include "planner/provider_objects.h"
 #include "resources/central/trace.h"
@@ -359,6 +360,11 @@ void judge_works(const Patient& patient, Examination& found) {
     if (patient.facts().unknown(kCluster, resources::global_options_look()))
       found.unknown("OVN_Northbound", "the database cannot be read");
   }
+  if (ovsdb::northd_aborts_on_replacement(
+          resources::live_model(patient.context).global_option("northd_internal_version")))
+    found.notes.emplace_back(
+        "this ovn-northd can abort if another program deletes a switch or a router while one is "
+        "being created; OVN 26.03.2 fixes that");
   judge_bgp(patient, found);
   warn_by_rule(network::check_dead_ends, patient, found);
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "ovsdb/modify.h"
+#include "ovsdb/northd_recompute.h"
 
 namespace kiln::ovsdb {
 namespace {
@@ -79,8 +80,11 @@ Error Replica::note(Error error) {
   return error;
 }
 
-Result<std::string> Replica::start_transaction(const Transaction& transaction) {
+Result<std::string> Replica::start_transaction(Transaction& transaction) {
   if (!client_) return not_connected();
+  const Result<std::optional<Operation>> recompute = recompute_for(transaction, *client_, kProbeTimeout);
+  if (!recompute) return std::unexpected(note(recompute.error()));
+  if (*recompute) transaction.push_back(**recompute);
   Result<std::string> id = client_->start_transaction(database_, transaction);
   if (!id) return std::unexpected(note(std::move(id).error()));
   return id;
@@ -94,6 +98,12 @@ Result<> Replica::finish_transaction(const std::string& id, const Transaction& t
   // A failure here does not undo the transaction, and the next update() reconnects.
   static_cast<void>(drain());
   return outcome;
+}
+
+void Replica::start_over() {
+  client_.reset();
+  last_transaction_.clear();
+  store_.connection_lost();
 }
 
 void Replica::hold_lock(std::string name) {

@@ -56,11 +56,15 @@ class Replica {
   Result<> catch_up();
   /// False if the server has sent changes that are not applied yet. It does not wait.
   bool is_current();
-  /// Queues a transaction for the connection of the monitor, and returns the id for finish_transaction().
-  Result<std::string> start_transaction(const Transaction& transaction);
+  /// Queues a transaction for the connection of the monitor, and returns the id for finish_transaction(). It
+  /// may append the operation of recompute_for().
+  Result<std::string> start_transaction(Transaction& transaction);
   /// Unless the connection is lost, the store has the result when this returns, or else the changes that made
   /// a guard fail.
   Result<> finish_transaction(const std::string& id, const Transaction& transaction, Duration timeout);
+
+  /// Closes the connection. The next one replaces all rows of the store.
+  void start_over();
 
   /// Holds this lock of the server or waits for it, instead of the previous one, also after a reconnect.
   void hold_lock(std::string name);

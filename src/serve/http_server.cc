@@ -233,6 +233,7 @@ class HttpConnection final : public OpenConnection,
   /// The time limit covers the wait for the request, and all of it.
   void read_header() {
     parser_.emplace();
+    is_head_ = false;
     parser_->header_limit(kLargestHeader);
     parser_->body_limit(static_cast<std::uint64_t>(state_.limits.body_bytes));
     restart_timer();
@@ -280,41 +281,51 @@ class HttpConnection final : public OpenConnection,
   }
 
   void reject(const Fault& fault) {
-    keeps_alive_ = is_head_ = false;
+    keeps_alive_ = false;
     write(state_.service.reject(api_, fault));
   }
 
-  void on_request() {
+  Request take_request() {
     Message& message = parser_->get();
     keeps_alive_ = message.keep_alive() && message.version() == 11;
     is_head_ = message.method() == http::verb::head;
-    Request request{.api = api_,
-                    .method = message.method_string(),
-                    .target = message.target(),
-                    .body = std::move(message.body()),
-                    .token = message["X-Auth-Token"],
-                    .subject_token = message["X-Subject-Token"],
-                    .host = std::move(host_),
-                    .peer = state_.proxies.client_of(peer_, header_values(message, "Forwarded"),
-                                                     header_values(message, "X-Forwarded-For")),
-                    .if_match = message["If-Match"],
-                    .has_other_condition = message.count("If-Match") > 1 ||
-                                           message.count("If-None-Match") > 0 ||
-                                           message.count("If-Unmodified-Since") > 0};
-    if (std::optional<Response> response = state_.service.try_respond(request))
-      return write(std::move(*response));
+    return {.api = api_,
+            .method = message.method_string(),
+            .target = message.target(),
+            .body = std::move(message.body()),
+            .token = message["X-Auth-Token"],
+            .subject_token = message["X-Subject-Token"],
+            .host = std::move(host_),
+            .peer = state_.proxies.client_of(peer_, header_values(message, "Forwarded"),
+                                             header_values(message, "X-Forwarded-For")),
+            .if_match = message["If-Match"],
+            .has_other_condition = message.count("If-Match") > 1 || message.count("If-None-Match") > 0 ||
+                                   message.count("If-Unmodified-Since") > 0};
+  }
+
+  void on_request() {
+    Request request;
+    std::optional<Response> response;
+    if (!survive(state_.log, "a request", [&] {
+          request = take_request();
+          response = state_.service.try_respond(request);
+        }))
+      return reject(defect("see the server's log.").error());
+    if (response) return write(std::move(*response));
     tcp().expires_never();
     // The last reference to a connection must end on the I/O thread.
-    auto reply = [self = this->shared_from_this(), &io = state_.io](Response response) mutable {
-      asio::post(io, [self = std::move(self), response = std::move(response)]() mutable {
-        self->write(std::move(response));
-      });
-    };
+    Completion reply(state_.log,
+                     [self = this->shared_from_this(), &io = state_.io](Outcome<Response> outcome) mutable {
+                       asio::post(io, [self = std::move(self), outcome = std::move(outcome)]() mutable {
+                         outcome ? self->write(std::move(*outcome)) : self->reject(outcome.error());
+                       });
+                     });
     Service& service = state_.service;
     if (service.is_known_write(request)) return service.start_write(std::move(request), std::move(reply));
     asio::thread_pool& pool = service.authenticates_slowly(request) ? state_.logins : state_.workers;
-    asio::post(pool, [&service, request = std::move(request), reply = std::move(reply)]() mutable {
-      reply(service.respond(request));
+    asio::post(pool, [&service, &log = state_.log, request = std::move(request),
+                      reply = std::move(reply)]() mutable {
+      survive(log, "a request", [&] { reply(service.respond(request)); });
     });
   }
 
@@ -404,8 +415,8 @@ class Listener {
     acceptor_.async_accept([this](SocketError error, Tcp::socket socket) {
       if (state_.is_draining) return;
       if (!error) {
-        admit(std::move(socket));
-        return accept();
+        accept();
+        return admit(std::move(socket));
       }
       // Without a free file descriptor, the next attempt would fail at once.
       pause_.expires_after(std::chrono::milliseconds(100));
@@ -480,7 +491,7 @@ Result<> run_http_server(const ProviderSpec& provider, Service& service, const L
     drain.async_wait([&](SocketError) { state.io.stop(); });
   });
   on_ready();
-  state.io.run();
+  while (!state.io.stopped()) survive(log, "a connection", [&] { state.io.run(); });
   state.workers.join();
   state.logins.join();
   service.stop_writing();

@@ -16,13 +16,13 @@ constexpr Duration kFollowInterval{20};
 
 void Northbound::LockedStore::begin_update() {
   const std::lock_guard closed(gate);
-  mutex.lock();
+  updating.lock();
 }
 
 void Northbound::LockedStore::end_update() {
   Store::end_update();
   const bool is_back = !is_current.exchange(true) && lost_at.load() != Instant();
-  mutex.unlock();
+  updating.unlock();
   if (is_back) log("the northbound database is back");
 }
 
@@ -44,8 +44,19 @@ Northbound::Northbound(const Settings& settings, std::vector<ovsdb::Remote> remo
       replica_(finder_, std::string(schema_name(Database::northbound)), Store::monitored(), store_),
       writer_(replica_, store_, store_.is_current) {}
 
+/// The caller holds `turn_`. An exception may leave the store half updated, so no request sees it until all
+/// rows have been read again.
+bool Northbound::use_replica(const char* job, const std::function<void()>& work) {
+  if (survive(store_.log, job, work)) return true;
+  replica_.start_over();
+  if (store_.updating) store_.updating.unlock();
+  return false;
+}
+
 Result<> Northbound::start() {
-  KILN_TRY(replica_.update(Duration{0}));
+  Result<> read = fail(ErrorCode::failed, "cannot read the northbound database");
+  use_replica("reading the database", [&] { read = replica_.read_updates(); });
+  KILN_TRY(read);
   follower_ = std::jthread([this](const std::stop_token& stop) { follow(stop); });
   writing_ = std::jthread([this](const std::stop_token& stop) { run_writes(stop); });
   return {};
@@ -55,22 +66,21 @@ void Northbound::start_finishing_migrations() {
   if (std::chrono::steady_clock::now() < next_finish_.load()) return;
   if (const std::shared_lock reading(store_.mutex); store_.released_ports().empty()) return;
   next_finish_ = Instant::max();
-  start_write({.work = finish_migrations, .done = [this](const Outcome<Response>& outcome) {
-                 if (!outcome)
-                   store_.log("cannot finish the migration of a port: " + outcome.error().message);
-                 next_finish_ =
-                     std::chrono::steady_clock::now() + (outcome ? kFollowInterval : kDatabaseTimeout);
-               }});
+  start_write(guarded(finish_migrations), [this](const Outcome<Response>& outcome) {
+    if (!outcome) store_.log("cannot finish the migration of a port: " + outcome.error().message);
+    next_finish_ = std::chrono::steady_clock::now() + (outcome ? kFollowInterval : kDatabaseTimeout);
+  });
 }
 
 void Northbound::follow(const std::stop_token& stop) {
   std::string last_error;
   while (!stop.stop_requested()) {
     std::this_thread::sleep_for(last_error.empty() ? kFollowInterval : 10 * kFollowInterval);
-    start_finishing_migrations();
+    survive(store_.log, "finishing migrations", [&] { start_finishing_migrations(); });
     const std::unique_lock turn(turn_, std::try_to_lock);
     if (!turn) continue;  // the writer reads the updates
-    const Result<> read = replica_.read_updates();
+    Result<> read = fail(ErrorCode::failed, "reading the northbound database again");
+    use_replica("following the database", [&] { read = replica_.read_updates(); });
     const std::string error = read ? "" : read.error().text();
     if (!read && error != last_error) store_.log(error);
     last_error = error;
@@ -107,7 +117,8 @@ Outcome<Answer> Northbound::read(const Work& work) {
   }
 }
 
-void Northbound::start_write(Write write) {
+void Northbound::start_write(Work work, Completion::Callback done) {
+  Write write{.work = std::move(work), .done = {store_.log, std::move(done)}};
   std::unique_lock lock(queue_);
   if (has_stopped_ || store_.is_long_gone()) {
     lock.unlock();
@@ -120,21 +131,21 @@ void Northbound::start_write(Write write) {
 Outcome<Response> Northbound::write(const Work& work) {
   std::promise<Outcome<Response>> promise;
   std::future<Outcome<Response>> future = promise.get_future();
-  start_write({.work = work, .done = [promise = std::move(promise)](Outcome<Response> outcome) mutable {
-                 promise.set_value(std::move(outcome));
-               }});
+  start_write(work, [promise = std::move(promise)](Outcome<Response> outcome) mutable {
+    promise.set_value(std::move(outcome));
+  });
   return future.get();
 }
 
 void Northbound::exclusively(const std::function<void(Store&, ovsdb::Replica&)>& work) {
   const std::lock_guard turn(turn_);
-  work(store_, replica_);
+  use_replica("keeping the settings", [&] { work(store_, replica_); });
 }
 
 void Northbound::replace_settings(Settings settings) {
-  const std::scoped_lock closed(store_.gate);
-  const std::lock_guard writing(store_.mutex);
+  store_.begin_update();
   store_.set_own_settings(std::move(settings));
+  store_.updating.unlock();
 }
 
 void Northbound::stop_writing() {
@@ -169,10 +180,9 @@ void Northbound::run_writes(const std::stop_token& stop) {
     if (writer_.is_idle() && stop.stop_requested()) return;
     if (!turn && !take_turn(turn))
       writer_.expire();
-    else if (writer_.is_idle())
-      writer_.catch_up();
-    else
-      writer_.step();
+    else if (!use_replica("writing to the database",
+                          [&] { writer_.is_idle() ? writer_.catch_up() : writer_.step(); }))
+      writer_.abandon_sent();
   }
 }
 

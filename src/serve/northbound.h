@@ -16,8 +16,6 @@
 
 namespace kiln::serve {
 
-using Log = std::function<void(const std::string& line)>;
-
 /// The provider's replica of the northbound database. One thread follows the database and another writes. Any
 /// thread may read.
 class Northbound {
@@ -39,9 +37,10 @@ class Northbound {
   std::optional<Outcome<Answer>> read_possibly_stale(const Work& work);
 
   /// Runs the work on the current rows, commits its transaction, and calls `done`, usually on another thread.
-  void start_write(Write write);
+  void start_write(Work work, Completion::Callback done);
   Outcome<Response> write(const Work& work);
-  /// Runs `work` while no other thread uses the replica or changes the store.
+  /// Runs `work` while no other thread uses the replica or changes the store. If it throws, the store is read
+  /// again.
   void exclusively(const std::function<void(Store&, ovsdb::Replica&)>& work);
   /// Only within exclusively().
   void replace_settings(Settings settings);
@@ -62,10 +61,12 @@ class Northbound {
     const Log log;
     std::atomic<Instant> lost_at = Instant();
     std::shared_mutex mutex;
+    std::unique_lock<std::shared_mutex> updating{mutex, std::defer_lock};  ///< for the holder of `turn_`
     std::mutex gate;  ///< held while an update waits, because `mutex` would let new readers in forever
     std::atomic<bool> is_current = false;
   };
 
+  bool use_replica(const char* job, const std::function<void()>& work);
   void follow(const std::stop_token& stop);
   void start_finishing_migrations();
   void run_writes(const std::stop_token& stop);

@@ -19,6 +19,11 @@ void note_hang_up(int /*signal*/) {
   has_hung_up = true;
 }
 
+/// Whether stderr is a terminal, and whether it is that of this session. Both end with the session.
+std::pair<bool, bool> terminal_state() {
+  return {::isatty(STDERR_FILENO) != 0, ::tcgetpgrp(STDERR_FILENO) != -1};
+}
+
 /// `running`, with the keys of `next` that need no restart.
 ProviderSpec with_reloadable_keys(ProviderSpec running, const ProviderSpec& next) {
   running.physnets = next.physnets;
@@ -66,8 +71,7 @@ ProviderReload::ProviderReload(Configuration running, const config::Loaded& load
       files_(files),
       log_(std::move(log)) {
   if (loaded.desired->nodes.empty() && source.networks.empty()) previous_ = loaded_ = loaded.sources;
-  // In a terminal, the signal still means that the terminal has closed.
-  if (::isatty(STDERR_FILENO) == 0) static_cast<void>(std::signal(SIGHUP, note_hang_up));
+  if (std::signal(SIGHUP, note_hang_up) != SIG_IGN && terminal_state().first) terminal_ = terminal_state();
 }
 
 /// A file must stay the same for one poll, so that none is read while it is being written.
@@ -95,7 +99,15 @@ Result<Configuration> ProviderReload::read() {
 }
 
 std::optional<Configuration> ProviderReload::poll() {
-  if (!has_hung_up.exchange(false) && !files_have_changed()) return std::nullopt;
+  const bool is_signalled = has_hung_up.exchange(false);
+  // A shell may pass the signal on a moment before its terminal closes.
+  was_signalled_ = was_signalled_ || is_signalled;
+  if (was_signalled_ && terminal_ && terminal_ != terminal_state()) {
+    terminal_.reset();
+    ::kill(::getpid(), SIGTERM);
+    return std::nullopt;
+  }
+  if (!is_signalled && !files_have_changed()) return std::nullopt;
   Result<Configuration> next = read();
   log_(next ? "reloaded the configuration" : "keeping the previous configuration: " + next.error().text());
   if (!next) return std::nullopt;

@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "base/seams.h"
 #include "config/load.h"
@@ -24,7 +25,8 @@ Result<Configuration> serving_configuration(const Desired& desired, const Config
                                             const FileIo& files);
 
 /// Reads the configuration again on SIGHUP. Without nodes, it also does so when a file changes. With nodes,
-/// that could move a gateway before `kiln apply` has prepared its node.
+/// that could move a gateway before `kiln apply` has prepared its node. After a SIGHUP, the server stops when
+/// its terminal has gone.
 class ProviderReload {
  public:
   /// `in_file` is [provider] without the options of the command line. `files` must outlive it.
@@ -42,9 +44,11 @@ class ProviderReload {
   Configuration running_;
   const std::string cluster_;
   const RemoteSpec northbound_;
-  std::map<std::string, std::string> loaded_;    ///< the text of each file that is watched
-  std::map<std::string, std::string> previous_;  ///< the same at the previous poll
-  std::string fixed_keys_;                       ///< the keys that need a restart, as TOML
+  std::map<std::string, std::string> loaded_;      ///< the text of each file that is watched
+  std::map<std::string, std::string> previous_;    ///< the same at the previous poll
+  std::string fixed_keys_;                         ///< the keys that need a restart, as TOML
+  std::optional<std::pair<bool, bool>> terminal_;  ///< if the server ends with its terminal
+  bool was_signalled_ = false;
   const ConfigurationSource source_;
   const FileIo& files_;
   const std::function<void(const std::string&)> log_;

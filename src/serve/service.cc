@@ -243,7 +243,7 @@ bool Service::is_known_write(const Request& request) const {
   return settings_.provider.auth == "none" || accounts_.was_valid(request.token, clock_.now());
 }
 
-void Service::start_write(Request request, std::move_only_function<void(Response)> reply) {
+void Service::start_write(Request request, Completion reply) {
   struct Exchange {
     Target target;
     Request request;
@@ -252,14 +252,12 @@ void Service::start_write(Request request, std::move_only_function<void(Response
   auto exchange = std::make_unique<Exchange>(
       Exchange{.target = Target::parse(request.target), .request = std::move(request), .caller = {}});
   Work work = work_for(exchange->request, exchange->target, exchange->caller);
-  northbound_.start_write({.work = std::move(work),
-                           .done = [this, exchange = std::move(exchange),
-                                    reply = std::move(reply)](Outcome<Response> outcome) mutable {
-                             Response response = finish(exchange->request, std::move(outcome));
-                             record(exchange->request, exchange->target,
-                                    exchange->caller ? exchange->caller->user : "", response);
-                             reply(std::move(response));
-                           }});
+  northbound_.start_write(std::move(work), [this, exchange = std::move(exchange),
+                                            reply = std::move(reply)](Outcome<Response> outcome) mutable {
+    Response response = finish(exchange->request, std::move(outcome));
+    record(exchange->request, exchange->target, exchange->caller ? exchange->caller->user : "", response);
+    reply(std::move(response));
+  });
 }
 
 bool Service::authenticates_slowly(const Request& request) {

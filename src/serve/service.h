@@ -35,7 +35,7 @@ class Service {
   /// True for a change in the Networking API whose token is known. start_write() can take such a request.
   bool is_known_write(const Request& request) const;
   /// Does not wait. `reply` may be called on another thread.
-  void start_write(Request request, std::move_only_function<void(Response)> reply);
+  void start_write(Request request, Completion reply);
   /// Returns when the requests of start_write() have their replies. None may follow.
   void stop_writing() { northbound_.stop_writing(); }
   /// True if respond() may spend long on authentication, which must not hold up other requests.

@@ -143,17 +143,18 @@ void SettingsKeeper::keep(const std::stop_token& stop) {
   std::mutex mutex;
   std::unique_lock lock(mutex);
   std::condition_variable_any stopped;
-  while (!stopped.wait_for(lock, stop, kKeeperInterval, [&] { return stop.stop_requested(); })) {
-    std::optional<Settings> changed = reload_ ? reload_() : std::nullopt;
-    const bool is_needed = changed || (!due_ && is_abandoned());
-    if (changed)
-      northbound_.exclusively([&](const Store& /*store*/, const ovsdb::Replica& /*replica*/) {
-        northbound_.replace_settings(std::move(*changed));
-      });
-    must_publish_ = must_publish_ || is_needed;
-    follow_database();
-    if (is_needed || (due_ && std::chrono::steady_clock::now() >= *due_)) try_to_reconcile();
-  }
+  while (!stopped.wait_for(lock, stop, kKeeperInterval, [&] { return stop.stop_requested(); }))
+    survive(log_, "keeping the settings", [&] {
+      std::optional<Settings> changed = reload_ ? reload_() : std::nullopt;
+      const bool is_needed = changed || (!due_ && is_abandoned());
+      if (changed)
+        northbound_.exclusively([&](const Store& /*store*/, const ovsdb::Replica& /*replica*/) {
+          northbound_.replace_settings(std::move(*changed));
+        });
+      must_publish_ = must_publish_ || is_needed;
+      follow_database();
+      if (is_needed || (due_ && std::chrono::steady_clock::now() >= *due_)) try_to_reconcile();
+    });
 }
 
 }  // namespace kiln::serve

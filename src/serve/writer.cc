@@ -64,7 +64,7 @@ Work guarded(Work work) {
     try {
       return work(std::move(draft));
     } catch (const std::exception& error) {
-      return refuse(500, "InternalError", std::string("This is a defect in kiln: ") + error.what());
+      return defect(error.what());
     }
   };
 }
@@ -102,7 +102,7 @@ bool Writer::another_server_is_busy() {
 /// A busy server would win every race. The request, "NAME MILLISECONDS", is deleted by the next write of a
 /// server that has seen it.
 void Writer::ask_for_turn(Duration needed) {
-  const ovsdb::Transaction request{sequence::ask_for_turn(name_, 2 * needed + kPause)};
+  ovsdb::Transaction request{sequence::ask_for_turn(name_, 2 * needed + kPause)};
   if (const Result<std::string> id = replica_.start_transaction(request))
     static_cast<void>(replica_.finish_transaction(*id, request, kDatabaseTimeout));
 }

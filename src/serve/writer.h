@@ -10,6 +10,7 @@
 
 #include "ovsdb/replica.h"
 #include "serve/call.h"
+#include "serve/defects.h"
 
 namespace kiln::serve {
 
@@ -29,7 +30,7 @@ Refusal database_unavailable(const std::string& why = "is not available");
 /// A request that may change the database.
 struct Write {
   Work work;
-  std::move_only_function<void(Outcome<Response>)> done;
+  Completion done;
   Instant arrived = std::chrono::steady_clock::now();
   ovsdb::Deadline deadline{kDatabaseTimeout};
   std::vector<Answer> in_doubt = {};  ///< earlier attempts whose reply was lost
@@ -56,6 +57,8 @@ class Writer {
   void catch_up();
   /// Without a connection: refuses the requests that have waited too long.
   void expire();
+  /// After an exception: gives up the requests that have been sent. The replica must start over.
+  void abandon_sent() { sent_.clear(); }
 
   /// True if another server has written a moment ago. Its next change may then be confirmed to a client
   /// before it arrives here. After a pause, a server makes sure that its change has been sent out before it

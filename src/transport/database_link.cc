@@ -1,5 +1,6 @@
 #include "transport/database_link.h"
 
+#include "ovsdb/northd_recompute.h"
 #include "transport/lease_rows.h"
 
 namespace kiln::transport {
@@ -7,6 +8,19 @@ namespace {
 
 /// How often a write to NB_Global is repeated because another writer changed the row.
 constexpr int kGlobalRowRetries = 4;
+
+/// The caller sees nothing of the operation that keeps ovn-northd from aborting.
+DatabaseLink::Results transact_safely(ovsdb::Client& client, Database database,
+                                      const ovsdb::Transaction& transaction, Duration timeout) {
+  const std::string name(schema_name(database));
+  KILN_TRY_ASSIGN(const auto recompute, ovsdb::recompute_for(transaction, client, timeout));
+  if (!recompute) return client.transact(name, transaction, timeout);
+  ovsdb::Transaction longer = transaction;
+  longer.push_back(*recompute);
+  KILN_TRY_ASSIGN(auto results, client.transact(name, longer, timeout));
+  results.pop_back();
+  return results;
+}
 
 }  // namespace
 
@@ -36,7 +50,7 @@ DatabaseLink::Results DatabaseLink::send(const ovsdb::Transaction& transaction, 
   for (bool may_repeat = is_open();; may_repeat = false) {
     KILN_TRY_ASSIGN(ovsdb::Client* const connected, client(timeout));
     connected->give_up_on(cancelled);
-    Results results = connected->transact(std::string(schema_name(database_)), transaction, timeout);
+    Results results = transact_safely(*connected, database_, transaction, timeout);
     connected->give_up_on(nullptr);
     if (results || results.error().code() == ErrorCode::precondition) return results;
     close();

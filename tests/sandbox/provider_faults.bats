@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# Two servers of `kiln serve` on a database cluster, while servers and database members die.
+# Faults around `kiln serve`: refusals, signals, a defect of ovn-northd, and servers and database members that die.
 # shellcheck disable=SC2154 # provider.bash and cluster.bash set their own
 
 load provider
@@ -81,4 +81,125 @@ has_status() { [ "$(curl --silent --output /dev/null --write-out '%{http_code}' 
   cp older.db "$survivor.db"
   start_member "$survivor"
   eventually 60 has_only_first
+}
+
+# bats test_tags=sanitizer,smoke
+@test "each refusal is answered, in both modes" {
+  existing_ovn
+  for compat in neutron ovirt; do
+    provider_configuration "compat = \"$compat\"" 'limits = { body-bytes = 2000, failed-logins = 1 }' > "$file"
+    serve
+    COMPAT=$compat cases refusals
+    end_servers
+  done
+}
+
+@test "in a terminal, SIGHUP reloads, and the server ends with the terminal" {
+  existing_ovn
+  plain_http=yes provider_configuration 'auth = "none"' > "$file"
+  KILN=$KILN PROVIDER=$loopback.1 cases terminal
+}
+
+@test "in oVirt mode, sync, status and the log name a lost physical network, and their advice restores it" {
+  provider 'auth = "none"' 'compat = "ovirt"'
+  id=$(curl --silent --fail "$api/v2.0/networks" \
+    --json '{"network": {"name": "flat", "provider:network_type": "flat", "provider:physical_network": "public"}}' | field network.id)
+  end_servers
+  ovn-nbctl lsp-del "localnet-$id"
+  named='attribute provider:physical_network "public" -> null*restore it with PUT /v2.0/networks/'
+  run -2 kiln provider sync --check
+  shows "$named"
+  run -1 kiln status
+  shows "$named"
+  serve
+  eventually 60 grep -q ^corrected "$log"
+  run -0 cat "$log"
+  shows "$named"
+  read -r path body < <(sed -n 's/.*restore it with PUT //p' "$log")
+  curl --silent --fail --request PUT "$api$path" --json "$body"
+  [ "$(ovn-nbctl lsp-get-options "localnet-$id")" = network_name=public ]
+  kiln provider sync --check
+}
+
+# OVN 26.03.1, whose ovn-northd aborts if one of its runs finds a deleted and a new switch or router.
+fragile_ovn() {
+  kiln sandbox fetch --ovn 26.03
+  ovn_release=26.03 existing_ovn
+  northd_is_in_step
+  version=$(northd_version)
+  [[ $version == '"26.03.1-'* ]]
+}
+northd_version() { ovn-nbctl get NB_Global . options:northd_internal_version; }
+northd_is_in_step() { ovn-nbctl --timeout 20 --wait=sb sync; }
+has_its_version() { [ "$(northd_version)" = "$version" ]; }
+# in_one_run COMMAND…: ovn-northd sees all transactions of the command together.
+in_one_run() {
+  local northd
+  northd_is_in_step
+  northd=$(cat "$TMPDIR"/kiln-sandbox-*/ovn-northd.pid)
+  kill -STOP "$northd"
+  "$@" || { kill -CONT "$northd"; return 1; }
+  kill -CONT "$northd"
+  northd_is_in_step
+}
+
+# bats test_tags=extended
+@test "ovn-northd 26.03.1 survives an apply, a restore and a rollback that replace a switch and a router" {
+  fragile_ovn
+  empty() { printf '[cluster]\nname = "lab"\n%s\n[switches.%s]\n[routers.r%s]\n' "$(northbound "$OVN_NB_DB")" "$1" "$1" > "$file"; }
+  empty a
+  apply
+  kiln backup --out first
+  empty b
+  apply
+  assert_converged
+  kiln restore first/* --db nb --name lab
+  northd_is_in_step
+  [ "$(ovn-nbctl --bare --columns=name list Logical_Switch)" = a ]
+  # Another writer breaks a check after the guard has run.
+  "$BATS_TEST_DIRNAME/overtake.py" "$TMPDIR/relay.sock" kiln.lab.undo ovn-nbctl acl-add s to-lport 1 tcp drop > relay.log 2>&1 3>&- &
+  servers+=("$!")
+  eventually 60 test -S "$TMPDIR/relay.sock"
+  guarded() {
+    printf '[switches.s]\nsubnet = "10.0.0.0/24"\nports = { p = {}, q = {} }\n[[checks]]\nfrom = "s/p"\nto = "s/q"\ntcp = 80\n' >> "$file"
+  }
+  empty a
+  guarded
+  apply
+  OVN_NB_DB=unix:$TMPDIR/relay.sock empty c
+  guarded
+  printf '[safety]\non-failed-check = "rollback"\n' >> "$file"
+  run -12 apply
+  [ "$(ovn-nbctl --bare --columns=name list Logical_Router)" = ra ]
+  northd_is_in_step
+  eventually 60 has_its_version
+  empty a
+  run kiln doctor
+  shows "OVN 26.03.2 fixes"
+}
+
+# bats test_tags=extended
+@test "ovn-northd 26.03.1 survives requests to two servers, and a sync, that replace networks and routers" {
+  fragile_ovn
+  provider_configuration 'auth = "none"' > "$file"
+  serve
+  other=$api
+  serve
+  create() { curl --silent --fail "$1/v2.0/$2s" --json "{\"$2\": {}}" | field "$2.id"; }
+  replace() {
+    curl --silent --fail --request DELETE "$api/v2.0/$1s/$id" || return
+    id=$(create "$other" "$1")
+  }
+  for kind in network router; do
+    id=$(create "$api" "$kind")
+    in_one_run replace "$kind"
+    for _ in {1..30}; do replace "$kind"; done
+    northd_is_in_step
+  done
+  # Sync deletes a switch that has the mark of an object which does not exist.
+  ovn-nbctl ls-add stray -- set Logical_Switch stray 'external_ids:kiln-owner="@api:network/11111111-1111-4111-8111-111111111111"'
+  sync_and_create() { kiln provider sync --auto-approve && curl --silent --fail "$api/v2.0/networks" --json '{"networks": [{}, {}]}'; }
+  in_one_run sync_and_create
+  run -1 ovn-nbctl get Logical_Switch stray name
+  eventually 60 has_its_version
 }

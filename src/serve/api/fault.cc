@@ -13,6 +13,7 @@ Response response_for(const Fault& fault, bool is_neutron) {
                                                   {404, "Not Found"},
                                                   {405, "Method Not Allowed"},
                                                   {409, "Conflict"},
+                                                  {412, "Precondition Failed"},
                                                   {413, "Content Too Large"},
                                                   {429, "Too Many Requests"},
                                                   {431, "Request Header Fields Too Large"},
@@ -21,11 +22,10 @@ Response response_for(const Fault& fault, bool is_neutron) {
                                                   {502, "Bad Gateway"},
                                                   {503, "Service Unavailable"},
                                                   {504, "Gateway Timeout"}};
+  const char* const title = kTitles.contains(fault.status) ? kTitles.at(fault.status) : "Error";
   const Json body =
-      is_neutron
-          ? Json{{"NeutronError", {{"type", fault.type}, {"message", fault.message}, {"detail", ""}}}}
-          : Json{{"error",
-                  {{"message", fault.message}, {"code", fault.status}, {"title", kTitles.at(fault.status)}}}};
+      is_neutron ? Json{{"NeutronError", {{"type", fault.type}, {"message", fault.message}, {"detail", ""}}}}
+                 : Json{{"error", {{"message", fault.message}, {"code", fault.status}, {"title", title}}}};
   Response response{.status = fault.status, .body = to_text(body), .error = fault.message};
   if (fault.status == 405) response.headers.emplace_back("Allow", fault.allowed);
   if (fault.status == 429 || fault.status == 503)
