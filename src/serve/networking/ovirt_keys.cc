@@ -79,6 +79,8 @@ OwnKeys ovirt_subnet_keys(Call& call, const Json& subnet) {
 OwnKeys ovirt_router_keys(Call& call, const Object& router, RowSet& rows) {
   rows.set_name(router.row, text(router.doc, "name"));
   const std::vector<const Object*> gateway = ports_of_router(call, router.id(), kGatewayOwner);
+  // Without the key, a port that was deleted by hand would look like a gateway that oVirt's provider removed.
+  if (gateway.empty() && !router.doc.at("external_gateway_info").is_null()) return {{kOvirtKeysKey, "1"}};
   return {{"ovirt_gateway_port", gateway.empty() ? std::nullopt : std::optional(gateway.front()->id())}};
 }
 

@@ -142,10 +142,8 @@ class OtherRow {
   }
 
   /// oVirt's provider lists the gateway's default route in `routes`, where a user may replace it.
-  bool is_route_of_gateway(const Uuid& uuid, const Json& route, const Object& port) const {
+  bool is_route_of_gateway(const Json& route, const Object& port) const {
     if (prefix_in(route, "destination").length > 0) return false;
-    if (const std::string* const mark = rows::mark_of(*store_.row(catalog::static_route(), uuid)))
-      return uuid == derived_uuid(*mark + '#' + default_route_role(text(route, "nexthop")));
     return std::ranges::any_of(port.doc.at("fixed_ips"), [&](const Json& fixed) {
       const std::optional<Object> subnet = store_.load(Type::subnet, text(fixed, "subnet_id"));
       return subnet && subnet->doc.at("gateway_ip") == route.at("nexthop");
@@ -166,7 +164,9 @@ class OtherRow {
       doc_["external_gateway_info"] = {{"network_id", gateway->doc.at("network_id")}, {"enable_snat", false}};
     std::set<Json> routes;
     for (const auto& [uuid, route] : plain_routes_of(store_, row_))
-      if (!gateway || !is_route_of_gateway(uuid, route, *gateway)) routes.insert(route);
+      if (rows::mark_of(*store_.row(catalog::static_route(), uuid)) == nullptr &&
+          (!gateway || !is_route_of_gateway(route, *gateway)))
+        routes.insert(route);
     doc_["routes"] = routes;
     return true;
   }
@@ -209,24 +209,115 @@ class OtherRow {
   bool is_ovirts_ = false;
 };
 
-/// `seen` is what oVirt's provider shows for the row.
-bool is_change_by_ovirt(const Store& store, const ovsdb::Row& row, std::string_view attribute,
-                        const Json& recorded, const Json& seen) {
-  if (attribute == "binding:host_id") return !text(seen).empty();
-
-  if (attribute == "port_security_enabled") return text_in(row, "type") != "router";
-  if (attribute == "external_gateway_info")
-    return member(seen, "network_id") != member(recorded, "network_id");
-  if (attribute != "fixed_ips") return !seen.is_array() || !std::ranges::is_permutation(recorded, seen);
-  // It may have created or deleted the subnet. Any other change is a difference to report.
-  const auto has_no_subnet = [&](const Json& fixed) {
-    return store.row(catalog::dhcp_options(), Uuid::parse(text(fixed, "subnet_id")).value_or(Uuid{})) ==
-           nullptr;
-  };
-  const std::string addresses = join(network::address_entries({catalog::logical_switch_port(), row}), " ");
-  return addresses.contains("dynamic") ||
-         (addresses != "router" && std::ranges::any_of(recorded, has_no_subnet));
+bool list_has(const Json& list, const Json& element) {
+  return std::ranges::count(list, element) > 0;
 }
+
+/// Tells a change by oVirt's provider from damage. Each rule describes the rows that a request to it leaves.
+struct ChangedObject {
+  const Store& store;
+  const Uuid& uuid;
+  const ovsdb::Row& row;
+  const Json& record;
+  const Json& seen;  ///< what oVirt's provider shows for the rows
+
+  bool is_by_ovirt(Type type, std::string_view attribute) const {
+    // It never deletes or empties a key or a name, and raises the revision of a group with each update.
+    static const std::map<std::pair<Type, std::string_view>, const char*> kKeys{
+        {{Type::network, "name"}, "ovirt_network_name"},
+        {{Type::network, "port_security_enabled"}, "ovirt_port_security"},
+        {{Type::port, "name"}, "ovirt_nic_name"},
+        {{Type::port, "device_id"}, "ovirt_device_id"},
+        {{Type::port, "device_owner"}, "ovirt_device_owner"},
+        {{Type::security_group, "name"}, "ovirt_sec_group_name"},
+        {{Type::security_group, "description"}, "ovirt_description"},
+        {{Type::security_group, "updated_at"}, "ovirt_updated_at"},
+        {{Type::security_group, "revision_number"}, "ovirt_revision_number"}};
+    const Json& value = member(seen, attribute);
+    if (value == "" ||
+        (type == Type::security_group && seen.at("revision_number") <= record.at("revision_number")))
+      return false;
+    if (const auto key = kKeys.find({type, attribute}); key != kKeys.end())
+      return column(row, "external_ids").at(key->second) == (value == true       ? "True"
+                                                             : value == false    ? "False"
+                                                             : value.is_number() ? to_text(value)
+                                                                                 : text(value));
+    if (attribute.starts_with("provider:")) return has_whole_localnet();
+    if (attribute == "mtu") return has_mtu_everywhere();
+    // It can enable a port, but not disable it.
+    if (attribute == "admin_state_up")
+      return column(row, "enabled").as_bool() == (type == Type::port || value == true);
+    if (attribute == "binding:host_id") return column(row, "options").at("requested-chassis") == text(value);
+    if (attribute == "port_security_enabled")
+      return text_in(row, "type") != "router" && value == groups().contains("DropAll");
+    if (attribute == "security_groups") return groups_follow_list();
+    if (attribute == "fixed_ips") return has_new_addresses();
+    if (attribute == "external_gateway_info") return has_new_gateway();
+    return type == Type::router && (attribute == "name" || attribute == "routes");
+  }
+
+  /// It adds or deletes the whole port, or sets its physical network and `tag`. It never sets `tag_request`.
+  bool has_whole_localnet() const {
+    const std::optional<Uuid> localnet = localnet_of(store, row);
+    for (const Uuid& own : store.marked(catalog::logical_switch_port(), *rows::mark_of(row)))
+      if (own != localnet) return false;
+    if (!localnet) return true;
+    const auto request =
+        column(*store.row(catalog::logical_switch_port(), *localnet), "tag_request").as_integer();
+    return seen.at("provider:physical_network") != "" &&
+           (!request || record.at("provider:segmentation_id") == *request);
+  }
+
+  /// It changes the MTU of the network and of one subnet together.
+  bool has_mtu_everywhere() const {
+    std::set<std::optional<std::string>> of_subnets;
+    for (const auto& [id, set] : store.rows_of(catalog::dhcp_options()))
+      if (column(set, "external_ids").at("ovirt_network_id") == uuid.text())
+        of_subnets.insert({column(set, "options").at("mtu"), column(set, "external_ids").at("mtu")});
+    const std::string mtu = to_text(seen.at("mtu"));
+    return column(row, "external_ids").at("mtu") == mtu && (of_subnets.empty() || of_subnets.contains(mtu));
+  }
+
+  /// The ids of the port groups that have the port, by name.
+  TextMap groups() const {
+    TextMap ids;
+    for (const Uuid& group : store.holders_of(group_ports(), uuid))
+      ids[text_in(*store.row(catalog::port_group(), group), "name")] = group.text();
+    return ids;
+  }
+
+  /// It changes the list and the port groups together. Only `Default` may keep a port that no longer lists
+  /// it.
+  bool groups_follow_list() const {
+    Json missing = seen.at("security_groups");
+    for (const auto& [name, id] : groups())
+      if (std::erase(missing.get_ref<Json::array_t&>(), id) == 0 && name != "Default" &&
+          list_has(record.at("security_groups"), id))
+        return false;
+    return std::ranges::all_of(missing,
+                               [&](const Json& id) { return list_has(record.at("security_groups"), id); });
+  }
+
+  /// It may have let OVN allocate the address, or deleted the subnet.
+  bool has_new_addresses() const {
+    const std::string addresses = join(network::address_entries({catalog::logical_switch_port(), row}), " ");
+    if (addresses.ends_with(" dynamic") && !seen.at("fixed_ips").empty()) return true;
+    return addresses != "router" && std::ranges::any_of(record.at("fixed_ips"), [&](const Json& fixed) {
+             return !store.load(Type::subnet, text(fixed, "subnet_id"));
+           });
+  }
+
+  /// It adds or deletes the gateway's port together with the router's key that names it.
+  bool has_new_gateway() const {
+    const Json& network = member(seen.at("external_gateway_info"), "network_id");
+    if (network == member(record.at("external_gateway_info"), "network_id")) return false;
+    for (const Uuid& port : store.rows_with(Type::port, "device_id", uuid.text()))
+      if (const auto found = store.load(Type::port, port);
+          found && text(found->doc, "device_owner") == kGatewayOwner)
+        return column(row, "external_ids").at("ovirt_gateway_port") == found->id();
+    return !column(row, "external_ids").at("ovirt_gateway_port");
+  }
+};
 
 }  // namespace
 
@@ -241,23 +332,26 @@ bool has_ovirt_keys(const Store& store, const ovsdb::Row& row) {
 
 void apply_ovirt_changes(const Store& store, Type type, const Uuid& uuid, const ovsdb::Row& row,
                          Json& record) {
-  static const std::map<Type, std::vector<const char*>> kAttributes{
-      {Type::network,
-       {"name", "mtu", "port_security_enabled", "provider:network_type", "provider:physical_network",
-        "provider:segmentation_id"}},
-      {Type::port,
-       {"name", "admin_state_up", "device_id", "device_owner", "security_groups", "port_security_enabled",
-        "binding:host_id", "fixed_ips"}},
-      {Type::router, {"name", "admin_state_up", "external_gateway_info", "routes"}},
-      {Type::security_group, {"name", "description", "updated_at", "revision_number"}}};
-  if (!kAttributes.contains(type) || !has_ovirt_keys(store, row)) return;
-  const std::optional<Object> seen = decode_other_row(store, type, uuid, row);
+  if (type == Type::subnet || type == Type::security_group_rule || !has_ovirt_keys(store, row)) return;
+  std::optional<Object> seen = decode_other_row(store, type, uuid, row);
   if (!seen) return;
-  for (const char* name : kAttributes.at(type))
-    if (const Json& value = seen->doc.at(name);
-        is_change_by_ovirt(store, row, name, record[name], value) &&
-        decode_value(*find_attribute(resource_of(type).attributes, name), value).has_value())
-      record[name] = value;
+  // It adds and deletes routes, but changes none.
+  for (const Json& route : member(record, "routes"))
+    if (store.row(catalog::static_route(), derived_uuid(*rows::mark_of(row) + '#' + to_text(route))) !=
+            nullptr &&
+        !list_has(seen->doc["routes"], route))
+      seen->doc["routes"].push_back(route);
+  const ChangedObject object{.store = store, .uuid = uuid, .row = row, .record = record, .seen = seen->doc};
+  Json changes = Json::object();
+  for (const Attribute& attribute : resource_of(type).attributes) {
+    const Json& before = member(record, attribute.name);
+    const Json& now = member(seen->doc, attribute.name);
+    if (before == now || (now.is_array() && std::ranges::is_permutation(before, now))) continue;
+    if (const Outcome<Json> value = decode_value(attribute, now);
+        value && object.is_by_ovirt(type, attribute.name))
+      changes[attribute.name] = *value;
+  }
+  record.update(changes);
 }
 
 std::optional<Uuid> localnet_of(const Store& store, const ovsdb::Row& network) {

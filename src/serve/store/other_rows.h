@@ -16,7 +16,8 @@ std::optional<Object> decode_other_row(const Store& store, Type type, const Uuid
 /// In `external_ids` of a row whose `ovirt_*` keys were written together with its record.
 inline constexpr const char* kOvirtKeysKey = "kiln-api-ovirt";
 bool has_ovirt_keys(const Store& store, const ovsdb::Row& row);
-/// oVirt's provider does not update a record. This brings one up to date with what that has changed since.
+/// oVirt's provider does not update a record. This brings one up to date with what that may have changed
+/// since. Rows that no request to it would leave are damaged, and do not change the record.
 void apply_ovirt_changes(const Store& store, Type type, const Uuid& uuid, const ovsdb::Row& row,
                          Json& record);
 

@@ -14,6 +14,7 @@
 #include "catalog/catalog.h"
 #include "model/id.h"
 #include "rows/columns.h"
+#include "serve/store/other_rows.h"
 
 namespace kiln::serve {
 namespace {
@@ -42,8 +43,36 @@ std::string column_text(const ovsdb::Value& value) {
   return value.as_strings().size() > 1 ? join(value.as_strings(), ", ") : rows::text_of(value);
 }
 
+/// Describes the change of a record by attribute. Returns false unless both records can be read.
+bool describe_record(const rows::Edit& edit, const Store& store, std::vector<std::string>& to) {
+  const ovsdb::Row& stored = *store.row(*edit.kind, edit.uuid);
+  for (const Resource& resource : all_resources()) {
+    const std::optional<Json> before = read_record(resource.type, stored);
+    const std::optional<Json> after = read_record(resource.type, edit.columns);
+    if (!before || !after || before == after) continue;
+    Json followed = *before;
+    apply_ovirt_changes(store, resource.type, edit.uuid, stored, followed);
+    Json restored;
+    for (const Attribute& attribute : resource.attributes) {
+      const Json& old = member(*before, attribute.name);
+      if (const Json& now = member(*after, attribute.name); old != now)
+        to.push_back(fmt::format("attribute {} {} -> {}", attribute.name, to_text(old), to_text(now)));
+      if (attribute.has(kUpdate) && old != member(followed, attribute.name)) restored[attribute.name] = old;
+    }
+    // Without a list, turning port security on selects the default group.
+    if (resource.type == Type::port && flag(restored, "port_security_enabled"))
+      restored["security_groups"] = before->at("security_groups");
+    if (!restored.empty())
+      to.push_back(
+          fmt::format("if oVirt's provider did not make this change, restore it with PUT /v2.0/{}/{} {}",
+                      resource.path, text(*before, "id"), to_text({{resource.one, restored}})));
+    return true;
+  }
+  return false;
+}
+
 void describe_column(const std::string& name, const ovsdb::Value& stored, const ovsdb::Value& wanted,
-                     std::vector<std::string>& to) {
+                     bool skips_record, std::vector<std::string>& to) {
   const auto add = [&](const std::string& path, const std::string& from, const std::string& into) {
     to.push_back(fmt::format("{} {} -> {}", path, shown_value(from), shown_value(into)));
   };
@@ -51,7 +80,7 @@ void describe_column(const std::string& name, const ovsdb::Value& stored, const 
   TextMap keys = stored.as_string_map();
   keys.merge(wanted.as_string_map());
   for (const auto& [key, value] : keys)
-    if (stored.at(key) != wanted.at(key) && key != kKeysKey)
+    if (stored.at(key) != wanted.at(key) && key != kKeysKey && !(skips_record && key == kRecordKey))
       add(name + ':' + key, stored.at(key).value_or(""), wanted.at(key).value_or(""));
 }
 
@@ -61,8 +90,11 @@ std::string describe_edit(const rows::Edit& edit, const Store& store) {
   const std::string label = row_label(*edit.kind, edit.uuid, *stored);
   if (edit.verb == rows::Edit::Verb::remove) return "delete " + label;
   std::vector<std::string> parts;
+  std::vector<std::string> attributes;
+  const bool has_attributes = describe_record(edit, store, attributes);
   for (const auto& [name, value] : edit.columns)
-    describe_column(name, ovsdb::column(*stored, name), value, parts);
+    describe_column(name, ovsdb::column(*stored, name), value, has_attributes, parts);
+  parts.insert(parts.end(), attributes.begin(), attributes.end());
   if (edit.parent && store.parents_of(*edit.kind, edit.uuid) != std::vector{*edit.parent})
     parts.push_back("move it to " + row_label(edit.kind->parent(), *edit.parent,
                                               store.columns_of(edit.kind->parent(), *edit.parent)));
