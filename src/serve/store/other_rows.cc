@@ -298,10 +298,12 @@ struct ChangedObject {
                                [&](const Json& id) { return list_has(record.at("security_groups"), id); });
   }
 
-  /// It may have let OVN allocate the address, or deleted the subnet.
+  /// It may have let OVN allocate the address, or deleted a subnet that is not configured.
   bool has_new_addresses() const {
     const std::string addresses = join(network::address_entries({catalog::logical_switch_port(), row}), " ");
     if (addresses.ends_with(" dynamic") && !seen.at("fixed_ips").empty()) return true;
+    const std::optional<Object> network = store.load(Type::network, text(record, "network_id"));
+    if (!network || network->origin == Origin::declared) return false;
     return addresses != "router" && std::ranges::any_of(record.at("fixed_ips"), [&](const Json& fixed) {
              return !store.load(Type::subnet, text(fixed, "subnet_id"));
            });
