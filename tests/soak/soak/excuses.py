@@ -38,7 +38,8 @@ class Change(NamedTuple):
 def involves_loss(change, subject):
     """The subjects of losses have the names from before the apply."""
     path = change.old
-    return (subject in path.ports or subject in path.translated or subject in {f"router/{key}" for key in path.routers}
+    return (subject in path.ports | path.translated or subject.rpartition("/")[2] in path.ports & change.before.api_keys
+            or any(subject in change.before.subjects_of_router(key) for key in path.routers)
             or subject in {f"node/{name}" for name in path.nodes})
 
 
@@ -46,6 +47,8 @@ def involves_resource(change, resource):
     """Is true if a resource of the plan, such as `static-route/edge/pods`, is on the path of the connection."""
     kind, _, key = resource.partition("/")
     path, holder = change.path, key.split("/")[0]
+    if kind == "provider-objects":
+        return bool((path.ports | path.routers) & change.before.api_keys)
     if kind == "dns":
         return change.probe.protocol == "dns"
     if kind == "dhcp-options":

@@ -40,19 +40,28 @@ class GuestSite:
 
     def start(self, network):
         self.bed.apply()
-        for guest in self.bed.boot(*network.guests, chassis=list(network.guests.values())):
+        names, ports, nodes = zip(*self.guest_ports(network), strict=True)
+        for name, guest in zip(names, self.bed.boot(*ports, chassis=list(nodes)), strict=True):
             # Otherwise a periodic router advertisement would change the guest during some later edit.
             os.killpg(guest.dhcp_client.pid, signal.SIGSTOP)
             addresses = guest.addresses()
             if routed := network.routed.get(guest.name):
                 guest.ip(f"address add {routed}/32 dev lo")
                 addresses.append(routed)
-            self.hosts[Machine(guest.name, tuple(addresses), guest.iface_id, guest.chassis.name)] = guest
+            self.hosts[Machine(name, tuple(addresses), guest.iface_id, guest.chassis.name)] = guest
             gateways = [route["gateway"] for route in guest.routes() if "gateway" in route]
             self.name_servers[guest] = next(each for each in guest.name_servers() + gateways if ":" not in each)
         for addresses in network.outside:
             self.hosts[Machine(addresses[0], tuple(addresses))] = self.bed.outside.host(*addresses)
         self.bed.listen("tcp", *TCP_PORTS)
+
+    def guest_ports(self, network):
+        """Returns the name, the port and the node of each guest."""
+        return [(port, port, node) for port, node in network.guests.items()]
+
+    def view(self):
+        """Only a site with a provider has a view of the API."""
+        return {}
 
     def close(self):
         self.bed.close()

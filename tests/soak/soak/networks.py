@@ -8,6 +8,8 @@ VLAN_HOST = "172.20.0.9"
 TCP_PORTS = (22, 80, 5432)
 # No generated network has these addresses. They are probed, and sound edits add them.
 SPARE_FLOATING_IP, SPARE_VIP = "203.0.113.19", "203.0.113.89"
+# The switches that the provider shares, and the subnet behind the API's router.
+SHARED, EXTERNAL, API_SUBNET = "web", "ext", "10.50.0.0/24"
 
 
 @dataclass
@@ -16,6 +18,7 @@ class Network:
     guests: dict[str, str]  # the node of each port that has a guest
     routed: dict[str, str] = field(default_factory=dict)  # a further address of a guest, which a static route leads to
     outside: list[list[str]] = field(default_factory=list)  # the addresses of each host outside OVN
+    api: dict[str, str] = field(default_factory=dict)  # the addresses and nodes of the API's objects, if there is a provider
 
 
 class Generator:
@@ -158,6 +161,17 @@ class Generator:
         if self.chance(0.3):
             self.tables["load-balancers"]["parked"] = {"vips": {"10.8.0.9:80": "10.0.9.50:80"}}
 
+    def add_provider(self):
+        choice = self.random.choice
+        self.switches[EXTERNAL] = {"physnet": "public", "vlan": 40, "subnet": "192.0.2.0/25", "gateway": "192.0.2.1", "dhcp": False}
+        self.tables["provider"] = {
+            "auth": "none", "certificate": "provider.pem", "private-key": "provider.key", "physnets": ["public"],
+            "gateway-nodes": self.random.sample(["n1", "n2"], choice([1, 1, 2])),
+            "shared-networks": [SHARED], "external-networks": [EXTERNAL]}
+        # The higher addresses do not fit a subnet of half the size.
+        self.network.api = {"shared-address": choice(["10.0.1.60", "10.0.1.200"]), "floating-ip": choice(["192.0.2.20", "192.0.2.100"]),
+                            "shared-node": choice(["n1", "n2"]), "inner-node": choice(["n1", "n2"])}
+
     def protect(self):
         for table in [self.port(key) for key in self.network.guests]:
             if self.chance(0.3):
@@ -167,5 +181,10 @@ class Generator:
                 table["protect"] = True
 
 
-def generate(seed):
-    return Generator(seed).generate()
+def generate(seed, api=False):
+    """With `api`, the same network also has a provider."""
+    generator = Generator(seed)
+    network = generator.generate()
+    if api:
+        generator.add_provider()
+    return network

@@ -27,6 +27,8 @@ class Tally:
             f"{counts['deferred']} had deferred changes",
             f"not counted: {counts['invalid']} invalid edits, {counts['unplanned']} that plan rejected, "
             f"{counts['revert']} reverts, {counts['restart']} restarts",
+            *([f"{counts['save'] + counts['save-and-restart']} saved files, {counts['save-and-restart']} of them with a restart of the server; "
+               f"{counts['unapplied']} edits were never applied"] if counts["save"] + counts["save-and-restart"] else []),
             f"{counts['losses']} losses named in applied plans, {counts['false losses']} of them did not occur",
             f"{len(self.violations)} violations; {seconds:.0f} s, {seconds / max(edits, 1):.1f} s for each edit",
         ])

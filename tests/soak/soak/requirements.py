@@ -4,10 +4,11 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from .excuses import Change, involves_access, involves_loss, involves_resource
-from .topology import Topology, key_of
+from .topology import Topology, is_of_api, is_within, key_of
 from .tree import at, differences, dotted, references, walk
 
-APPLIED, INVALID, REFUSED, INCOMPLETE = 0, 3, 4, 7
+APPLIED, UNHEALTHY, INVALID, REFUSED, INCOMPLETE = 0, 1, 3, 4, 7
+SAVES = ("save", "save-and-restart")
 TABLES = {("switches", "ports"): "Logical_Switch_Port", ("switches",): "Logical_Switch", ("routers",): "Logical_Router",
           ("security-groups",): "Port_Group", ("port-groups",): "Port_Group", ("load-balancers",): "Load_Balancer"}
 
@@ -17,17 +18,19 @@ class State:
     configuration: dict
     topology: Topology
     works: dict  # for each probe: true, false, or None if the site cannot carry it
+    view: dict  # the networks, subnets and ports that the API shows, by id; empty without a provider
 
 
 @dataclass
 class Apply:
+    """The record of an apply. That of a file which was only saved has an empty plan and no exit code."""
     before: State
     after: State
     healthy: dict  # `works` before the first edit that has not been reverted yet
-    kind: str  # of the edit, or `revert`
+    kind: str  # of the edit, `revert`, or one of SAVES
     allowed: list[str]  # the subjects of --allow-loss
     plan: dict
-    code: int
+    code: int | None
     next_plan: dict | None  # only after exit code 0
 
     def losses(self, *statuses):
@@ -54,7 +57,8 @@ class Apply:
 
 def violations(apply):
     """Returns (requirement, details) for each requirement that the apply violates."""
-    return [(requirement.__name__.replace("_", "-"), details) for requirement in REQUIREMENTS if (details := requirement(apply))]
+    requirements = REQUIREMENTS_OF_SAVE if apply.kind in SAVES else REQUIREMENTS
+    return [(requirement.__name__.replace("_", "-"), details) for requirement in requirements if (details := requirement(apply))]
 
 
 def unannounced_change(apply):
@@ -93,7 +97,9 @@ def refusal_changed_rows(apply):
 
 
 def wrong_exit_code(apply):
-    if apply.code not in (APPLIED, INVALID, REFUSED, INCOMPLETE):
+    # An apply without changes exits with 1 if an earlier one has left a health problem.
+    is_unhealthy = apply.code == UNHEALTHY and apply.plan.get("troubles") and not apply.plan["changes"]
+    if apply.code not in (APPLIED, INVALID, REFUSED, INCOMPLETE) and not is_unhealthy:
         return [f"apply exited with {apply.code}"]
     must_refuse = at(apply.after.configuration, ("safety", "on-loss")) == "refuse"
     problems = []
@@ -120,7 +126,7 @@ def is_unused(apply, place):
     if place[-1] in ("description", "protect") and all(at(state.configuration, place[:-1]) is not None
                                                        for state in (apply.before, apply.after)):
         return True
-    return len(place) > 1 and place[0] != "global" and not any(is_used(state, place) for state in (apply.before, apply.after))
+    return len(place) > 1 and place[0] not in ("global", "provider") and not any(is_used(state, place) for state in (apply.before, apply.after))
 
 
 def is_used(state, place):
@@ -129,7 +135,8 @@ def is_used(state, place):
     if table == "switches":
         if len(place) > 3 and place[2] == "ports":
             return any(port == f"{name}/{place[3]}" for port, _ in bound)
-        return any(switch == name for _, switch in bound)
+        return any(switch == name for _, switch in bound) or any(
+            is_of_api(port) for row in topology.rows["Logical_Switch"] if key_of(row) == name for port in topology.children(row, "ports"))
     if table == "routers":
         return any(("router", name) in topology.links["switch", switch] for _, switch in bound)
     if any(port in topology.groups.get(name, ()) for port, _ in bound):
@@ -192,5 +199,28 @@ def is_edited_too(change, place):
     return table == "switches" and key == "acls" and name in path.switches
 
 
+def stranded_addresses(view):
+    """Returns the addresses of the API's ports that are not in the subnet which they name."""
+    return {fixed["ip_address"] for port in view.get("ports", {}).values() for fixed in port["fixed_ips"]
+            if not is_within(fixed["ip_address"], at(view, ("subnets", fixed["subnet_id"], "cidr")) or "")}
+
+
+def address_without_subnet(apply):
+    """Only --allow-loss permits this, whatever `on-loss` says."""
+    if any(loss["subject"] in apply.allowed or "*" in apply.allowed for loss in apply.announced):
+        return []
+    return sorted(stranded_addresses(apply.after.view) - stranded_addresses(apply.before.view))
+
+
+def save_stopped_connection(save):
+    return [str(change) for change in save.changes if not change.opened]
+
+
+def save_changed_view(save):
+    before, after = ({key: state.view[key] for key in ("networks", "subnets")} for state in (save.before, save.after))
+    return [f"{dotted(place)}: {at(before, place)} -> {at(after, place)}" for place in differences(before, after)]
+
+
+REQUIREMENTS_OF_SAVE = [save_stopped_connection, save_changed_view]
 REQUIREMENTS = [unannounced_change, protected_object_changed, refusal_changed_rows, wrong_exit_code, loss_of_harmless_edit,
-                next_plan_not_empty]
+                next_plan_not_empty, address_without_subnet]

@@ -3,20 +3,25 @@ import json
 import random
 import time
 from contextlib import closing
+from dataclasses import replace
 from functools import partial
 
 from . import report
+from .api_edits import api_edit
+from .api_site import ApiSite
 from .edits import edit, without_moved
 from .guest_site import GuestSite, read_schema
-from .networks import generate
+from .networks import OUTSIDE, generate
 from .probes import measure, probes_of
-from .requirements import APPLIED, INVALID, REFUSED, Apply, State, violations
+from .requirements import APPLIED, INVALID, REFUSED, SAVES, Apply, State, violations
 from .topology import Topology
 from .values import Schema
 
 # An edit with one of these keys is never kept, because its effect can come seconds later, during another edit.
 DELAYED_KEYS = ("health-check", "bfd", "selection-fields", "qos")
 INVALID_APPLIES = 3  # for each seed
+# With a provider, the shares of edits after which the server restarts, and of those that are never applied.
+RESTARTED, UNAPPLIED = 0.4, 0.2
 
 
 def has_delayed_key(configuration):
@@ -32,13 +37,21 @@ class Session:
     def start(self):
         """Starts the network of the seed with new guests."""
         self.close()
-        self.site = self.start_site(self.network)
+        self.site, self.saved = self.start_site(self.network), self.network.configuration
         self.plan_takes_allow_loss = "--allow-loss" in self.site.kiln("plan", "--help").stdout
         topology = self.topology()
         works = measure(self.site, topology, probes_of(topology), {})
-        self.state = self.healthy = State(self.network.configuration, topology, works)
+        self.state = self.healthy = State(self.network.configuration, topology, works, self.site.view())
         if broken := [str(probe) for probe, works in self.state.works.items() if probe.protocol == "dhcp" and not works]:
             raise AssertionError(f"the start network is not sound: {broken}")
+        if self.network.api:
+            self.require_api_traffic()
+
+    def require_api_traffic(self):
+        """Without these connections, no edit of the external network could be seen to do harm."""
+        ends = {(probe.source.name, probe.address) for probe, works in self.state.works.items() if works}
+        if missing := {("api-inner", OUTSIDE[0]), (OUTSIDE[0], self.network.api["floating-ip"])} - ends:
+            raise AssertionError(f"the start network is not sound: {missing}")
 
     def close(self):
         if self.site:
@@ -57,18 +70,44 @@ class Session:
                 loss["status"] = "accepted"
         return plan
 
-    def apply(self, name, text, kind, configuration, allowed=()):
-        """Plans, applies, measures and judges once."""
-        start, before = time.monotonic(), self.state
-        self.site.write(configuration)
-        plan = self.plan(allowed)
-        result = self.site.kiln("apply", "--auto-approve", *(f"--allow-loss={subject}" for subject in allowed))
-        topology, works = self.topology(), before.works
-        if topology.rows != before.topology.rows:
+    def observe(self, configuration, expected):
+        """Returns the current state. It probes only if the rows have changed."""
+        topology, works = self.topology(), self.state.works
+        if topology.rows != self.state.topology.rows:
             self.site.settle()
             topology = self.topology()
-            works = measure(self.site, topology, list(works), works | (self.healthy.works if kind == "revert" else {}))
-        apply = Apply(before, State(configuration, topology, works), self.healthy.works, kind, list(allowed), plan,
+            works = measure(self.site, topology, list(works), works | expected)
+        return State(configuration, topology, works, self.site.view())
+
+    def save(self, name, text, configuration, restart=False):
+        """Writes the file. With a provider, it then measures and judges what the server has done."""
+        is_new, self.saved = configuration != self.saved, configuration
+        self.site.write(configuration)
+        if not self.network.api or not is_new:
+            return
+        log, restart = self.site.server_log(), restart and self.site.kiln("validate").returncode != INVALID
+        if restart:
+            self.site.start_server()
+            log += self.site.server_log()
+        save = Apply(self.state, self.observe(configuration, {}), self.healthy.works, SAVES[restart], [], {}, None, None)
+        self.tally.counts[save.kind] += 1
+        if self.verbose:
+            print(f"{name}: {text}: {save.kind}, {len(save.changes)} connections changed", flush=True)
+        self.judge(f"{name}-{save.kind}", text, save, log)
+        # The view stays that of the last apply, with which the next one is compared.
+        if save.changes:
+            self.state = replace(self.state, topology=save.after.topology, works=save.after.works)
+        else:  # the state stays healthy, although a gateway may have moved
+            self.state.topology = save.after.topology
+
+    def apply(self, name, text, kind, configuration, allowed=()):
+        """Saves, plans, applies, measures and judges once."""
+        self.save(name, text, configuration)
+        start, before = time.monotonic(), self.state
+        plan = self.plan(allowed)
+        result = self.site.kiln("apply", "--auto-approve", *(f"--allow-loss={subject}" for subject in allowed))
+        after = self.observe(configuration, self.healthy.works if kind == "revert" else {})
+        apply = Apply(before, after, self.healthy.works, kind, list(allowed), plan,
                       result.returncode, self.plan() if result.returncode == APPLIED else None)
         if apply.code not in (INVALID, REFUSED):
             self.state = apply.after
@@ -87,7 +126,7 @@ class Session:
                 if self.verbose:
                     print(f"  did not occur: {loss['subject']} loses {loss['loses']}: {loss['cause']}", flush=True)
         if found := violations(apply):
-            message = report.describe(f"{name}: {text} (exit {apply.code})", found)
+            message = report.describe(f"{name}: {text} ({'not applied' if apply.code is None else f'exit {apply.code}'})", found)
             if self.directory:
                 report.save(self.directory / name, self.network, apply, text, found, output)
                 message += f"\n  saved in {self.directory / name}"
@@ -100,7 +139,7 @@ class Session:
         for status in ["refused"] + ["deferred"] * override:
             if subjects := sorted({loss["subject"] for loss in applies[-1].losses(status)} - set(allowed)):
                 allowed += subjects
-                self.state = State(applies[0].before.configuration, self.state.topology, self.state.works)
+                self.state = replace(self.state, configuration=applies[0].before.configuration)
                 applies.append(self.apply(f"{name}-{status}", f"{text}, with --allow-loss", kind, configuration, allowed))
         return applies
 
@@ -109,7 +148,7 @@ class Session:
         state = self.state
         new = [probe for probe in probes_of(state.topology) if probe not in state.works]
         works = state.works | (measure(self.site, state.topology, new, {}) if new else {})
-        self.state = self.healthy = State(without_moved(state.configuration), state.topology, works)
+        self.state = self.healthy = replace(state, configuration=without_moved(state.configuration), works=works)
 
     def revert(self, name):
         """Returns to the healthy state. Starts again if a revert cannot do that, as when it deletes a protected object."""
@@ -127,10 +166,14 @@ class Session:
         while number < edits:
             attempt += 1
             chance = random.Random(f"edit {seed} {attempt}")
-            change = edit(schema, without_moved(self.state.configuration), chance, number + 1)
+            change = (api_edit if self.network.api else edit)(schema, without_moved(self.state.configuration), chance, number + 1)
             configuration = with_safety(change.configuration, chance.random() < 0.4 and schema.has_on_loss)
             override, choice = chance.random() < 0.5, chance.random()
-            self.site.write(configuration)
+            self.save(f"{prefix}-attempt{attempt}", change.text, configuration, chance.random() < RESTARTED)
+            if self.network.api and chance.random() < UNAPPLIED:
+                self.tally.counts["unapplied"] += 1
+                self.save(f"{prefix}-attempt{attempt}-undo", "undo", with_safety(self.state.configuration))
+                continue
             is_invalid = self.site.kiln("validate").returncode == INVALID
             if is_invalid or "changes" not in self.plan():
                 self.tally.counts["invalid" if is_invalid else "unplanned"] += 1
@@ -163,22 +206,29 @@ def with_safety(configuration, refuse=False):
     return configuration | {"safety": {"max-delete": 10000} | ({"on-loss": "refuse"} if refuse else {})}
 
 
-def soak(seeds, release, edits, directory, verbose=False):
+def site_for(network, release):
+    return (ApiSite if network.api else GuestSite)(network, release)
+
+
+def soak(seeds, release, edits, directory, verbose=False, api=False):
     """Runs the seeds on the guest testbed, and returns the Tally. The files of each violation are saved below `directory`."""
     tally, schema = report.Tally(), Schema(read_schema())
     for seed in seeds:
-        with closing(Session(generate(seed), partial(GuestSite, release=release), tally, directory, verbose)) as session:
-            session.run(seed, f"{release}-seed{seed}", schema, edits)
+        with closing(Session(generate(seed, api), partial(site_for, release=release), tally, directory, verbose)) as session:
+            session.run(seed, f"{release}-{'api-' * api}seed{seed}", schema, edits)
     return tally
 
 
 def replay(directory, release):
     """Boots the guests on the start network, applies before.toml, and judges the apply of after.toml."""
     network, before, after, case = report.load(directory)
-    with closing(Session(network, partial(GuestSite, release=release), report.Tally(), verbose=True)) as session:
+    with closing(Session(network, partial(site_for, release=release), report.Tally(), verbose=True)) as session:
         session.apply("setup", "before.toml", "setup", with_safety(before), ["*"] * Schema(read_schema()).has_on_loss)
         if case["kind"] != "revert":
             session.keep()
         session.tally = report.Tally()
-        session.count(case["kind"], [session.apply("replay", case["title"], case["kind"], after, case["allowed"])])
+        if case["kind"] in SAVES:
+            session.save("replay", case["title"], after, restart=case["kind"] != "save")
+        else:
+            session.count(case["kind"], [session.apply("replay", case["title"], case["kind"], after, case["allowed"])])
         return session.tally

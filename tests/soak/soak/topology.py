@@ -3,6 +3,7 @@
 It follows only links and translations. Whether the connection works is measured, not computed.
 """
 import ipaddress
+import json
 import re
 from collections import defaultdict
 from dataclasses import dataclass, field, fields
@@ -33,7 +34,7 @@ class Probe(NamedTuple):
 
 @dataclass
 class Path:
-    """Objects have the keys of their ownership marks, such as `web/web1`."""
+    """Objects have the keys of their ownership marks, such as `web/web1`. For the API's objects, those are ids."""
     sources: set = field(default_factory=set)  # the port that starts the connection
     targets: set = field(default_factory=set)  # the destination port, the backends, or the next hop
     switches: set = field(default_factory=set)
@@ -56,6 +57,10 @@ class Path:
 
 def key_of(row):
     return row["external_ids"].get("kiln-owner", "").partition("/")[2] or row.get("name", "")
+
+
+def is_of_api(row):
+    return row["external_ids"].get("kiln-owner", "").startswith("@api:")
 
 
 @cache
@@ -92,6 +97,15 @@ class Topology:
         self.read_links()
         self.groups = {key_of(row): {key_of(port) for port in self.children(row, "ports")} for row in rows["Port_Group"]}
         self.translations = list(self.read_translations())
+        self.api_keys = {key_of(row) for table in ("Logical_Switch_Port", "Logical_Router") for row in rows[table] if is_of_api(row)}
+
+    def subjects_of_router(self, key):
+        """Returns the names that a loss may have for a router."""
+        row = self.routers[key]
+        if not is_of_api(row):
+            return {f"router/{key}"}
+        name = json.loads(row["external_ids"]["kiln-api"]).get("name")
+        return {f"router/{row['name']}", f"router/{name}", name}
 
     def children(self, row, column):
         return [self.by_uuid[uuid] for uuid in as_list(row[column]) if uuid in self.by_uuid]
