@@ -119,6 +119,11 @@ has_status() { [ "$(curl --silent --output /dev/null --write-out '%{http_code}' 
   curl --silent --fail --request PUT "$api$path" --json "$body"
   [ "$(ovn-nbctl lsp-get-options "localnet-$id")" = network_name=public ]
   kiln provider sync --check
+  # The same request helps before any repair.
+  ovn-nbctl lsp-del "localnet-$id"
+  curl --silent --fail --request PUT "$api$path" --json "$body"
+  [ "$(ovn-nbctl lsp-get-options "localnet-$id")" = network_name=public ]
+  kiln provider sync --check
 }
 
 # OVN 26.03.1, whose ovn-northd aborts if one of its runs finds a deleted and a new switch or router.
