@@ -164,8 +164,8 @@ TEST(Replica, tells_of_changes_that_it_has_not_applied) {
 TEST(Replica, keeps_the_replies_to_several_transactions_apart) {
   Followed followed(OvsdbServer::standalone());
   followed.expect_in_step();
-  const Transaction good{new_switch("one")};
-  const Transaction bad{Wait{"Switch", {{"name", "==", "none"}}, {"name"}, false, {}}};
+  Transaction good{new_switch("one")};
+  Transaction bad{Wait{"Switch", {{"name", "==", "none"}}, {"name"}, false, {}}};
   const std::string first = followed.replica.start_transaction(good).value();
   const std::string second = followed.replica.start_transaction(bad).value();
   ASSERT_TRUE(followed.replica.catch_up());

@@ -122,7 +122,7 @@ TEST_F(Defects, TheServerOutlivesExceptionsInItsAuditLogAndItsReload) {
                             .audit = [](const std::string&) { throw std::runtime_error("audit"); },
                             .on_ready = [&] { log("ready"); }};
   std::future<Result<>> served = std::async(
-      std::launch::async, [&] { return run_provider(configuration, reload, northbound, {}, observers); });
+      std::launch::async, [&] { return run_provider(configuration, reload, northbound, {}, {}, observers); });
   ASSERT_TRUE(logs("ready")) << lines;
   EXPECT_EQ(status_of("-d '{}' http://" + address + ":9696/v2.0/networks"), "500");
   EXPECT_EQ(status_of("-d '{}' http://" + address + ":35357/v3/auth/tokens"), "500");

@@ -65,7 +65,6 @@ restart() {
   serve
 }
 
-# bats test_tags=smoke
 @test "a saved gateway changes nothing before the apply, whose plan shows the rows and the loss" {
   cloud
   before=$(subnets)
