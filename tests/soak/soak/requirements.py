@@ -217,8 +217,17 @@ def save_stopped_connection(save):
 
 
 def save_changed_view(save):
+    def is_reloaded_key(place):
+        """The keys of [provider] need no apply, so a switch that keeps its name follows the lists there."""
+        key = {"shared": "shared-networks", "router:external": "external-networks"}.get(place[-1])
+        network = at(before, (*place[:2], "network_id")) or place[1]
+        name = at(before, ("networks", network, "name"))
+        was, now = (name in (at(state.configuration, ("provider", key)) or []) for state in (save.before, save.after))
+        return was != now and at(after, place) == now and at(save.after.configuration, ("switches", name)) is not None
+
     before, after = ({key: state.view[key] for key in ("networks", "subnets")} for state in (save.before, save.after))
-    return [f"{dotted(place)}: {at(before, place)} -> {at(after, place)}" for place in differences(before, after)]
+    return [f"{dotted(place)}: {at(before, place)} -> {at(after, place)}" for place in differences(before, after)
+            if not is_reloaded_key(place)]
 
 
 REQUIREMENTS_OF_SAVE = [save_stopped_connection, save_changed_view]
