@@ -128,7 +128,8 @@ Diag as_conflict(const RowFinding& finding, bool is_new) {
     diag.span = diag.notes.front().span;
     diag.notes.clear();
   }
-  const bool hurts = finding.row->manager() == Manager::provider ||
+  // The plan defers a gateway's move to a chassis that does not exist, as for a configured router.
+  const bool hurts = (finding.row->manager() == Manager::provider && finding.slug != "unknown-chassis") ||
                      ((finding.slug == "duplicate-ip" || finding.slug == "duplicate-mac") &&
                       (!finding.problem.empty() || finding.other->manager() == Manager::provider));
   if (!is_new || !hurts) diag.severity = Severity::warning;

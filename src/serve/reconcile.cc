@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "base/text.h"
 #include "catalog/catalog.h"
 #include "serve/networking/dhcp_exceptions.h"
 #include "serve/networking/owner_rows.h"
@@ -47,9 +48,18 @@ bool has_main_row(const Store& store, const Draft::Id& owner) {
          (owner.first == Type::port && !store.named(kind, owner.second).empty());
 }
 
+/// oVirt's provider may have deleted the localnet port, or someone else by mistake.
+bool forgets_physnet(const Store& store, const Object& network) {
+  constexpr const char* kPhysnet = "provider:physical_network";
+  const std::optional<Json> record =
+      read_record(Type::network, store.columns_of(catalog::logical_switch(), network.row));
+  return record && !member(*record, kPhysnet).is_null() && member(network.doc, kPhysnet).is_null();
+}
+
 class Reconciler {
  public:
-  explicit Reconciler(const Store& store) : store_(store), plan_(store) {}
+  Reconciler(const Store& store, bool is_unattended)
+      : store_(store), is_unattended_(is_unattended), plan_(store) {}
 
   Outcome<Reconciliation> run() && {
     for (const Draft::Id& owner : all_owners(store_)) compare(owner);
@@ -79,6 +89,10 @@ class Reconciler {
       changes = changes_of(call, owner, plan_);
       changes.drop_if_impossible(store_);
     }
+    if (is_unattended_ && owner.first == Type::network && object != nullptr &&
+        forgets_physnet(store_, *object))
+      changes = {
+          {}, {}, {}, "only `kiln provider sync` makes this change: " + join(changes.describe(store_), "; ")};
     if (changes.empty() && changes.obstacle.empty()) return;
     differences_.push_back({.kind = resource_of(shown.first).one,
                             .id = shown.second,
@@ -89,6 +103,7 @@ class Reconciler {
   }
 
   const Store& store_;
+  const bool is_unattended_;
   SystemRandom random_;
   std::optional<Call> call_;
   std::size_t compared_ = 0;
@@ -98,8 +113,8 @@ class Reconciler {
 
 }  // namespace
 
-Outcome<Reconciliation> reconcile(const Store& store) {
-  return Reconciler(store).run();
+Outcome<Reconciliation> reconcile(const Store& store, bool is_unattended) {
+  return Reconciler(store, is_unattended).run();
 }
 
 Outcome<Reconciliation> reconcile_with_current_defaults(Store& store) {

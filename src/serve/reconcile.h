@@ -31,8 +31,9 @@ struct Reconciliation {
 };
 
 /// The objects of oVirt's provider that were never changed have no record, so their rows cannot differ. An
-/// object whose record is not valid keeps all its rows.
-Outcome<Reconciliation> reconcile(const Store& store);
+/// object whose record is not valid keeps all its rows. With `is_unattended`, a network keeps the record of a
+/// lost physical network.
+Outcome<Reconciliation> reconcile(const Store& store, bool is_unattended = false);
 /// Also brings the rows of an earlier release up to this one, and marks the objects that need nothing else.
 Outcome<Reconciliation> reconcile_with_current_defaults(Store& store);
 

@@ -99,7 +99,7 @@ Outcome<> SettingsKeeper::publish_and_reconcile() {
   must_publish_ = is_starting_ = false;
   std::vector<Difference> differences;
   KILN_TRY(northbound_.write(guarded([&](const Draft& draft) -> Outcome<Answer> {
-    KILN_TRY_ASSIGN(Reconciliation found, reconcile(draft.store()));
+    KILN_TRY_ASSIGN(Reconciliation found, reconcile(draft.store(), true));
     differences = std::move(found.differences);
     settings_changes_ = draft.store().settings_changes();
     return Answer{.response = {}, .transaction = std::move(found.transaction)};

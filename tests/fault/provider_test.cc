@@ -56,7 +56,6 @@ TEST(Provider, AnotherBuildIsAnUpgradeThatTheWatcherLeaves) {
   const std::string program = std::string(kProviderProgramDirectory) + "/kiln";
   FakeHost& host = lab.cluster.host("n3");
   host.files[program].content = std::string(64, 'b');
-  host.files[std::string(kProviderProgramDirectory) + "/ld.so"] = host.files[program];
   host.units[kUnit].active = "inactive";
   lab.desired.options.leaves_upgrades = true;
   EXPECT_THAT(run_again(lab), testing::IsEmpty());

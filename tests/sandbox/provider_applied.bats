@@ -145,8 +145,8 @@ restart() {
   restart
   api 'api.create("routers", name="new", external_gateway_info={"network_id": named("networks", "ext")["id"]})'
   gateways_are sandbox
-  run ! apply
-  shows 'there is no chassis sandbxo'
+  run -7 apply
+  shows 'router/tenant loses its last working gateway*there is no chassis sandbxo'
   run -4 kiln provider sync --auto-approve
   shows 'kiln provider sync --auto-approve*--allow-loss router/tenant'
   gateways_are sandbox

@@ -112,7 +112,9 @@ has_status() { [ "$(curl --silent --output /dev/null --write-out '%{http_code}' 
   run -1 kiln status
   shows "$named"
   serve
-  eventually 60 grep -q ^corrected "$log"
+  eventually 60 grep -q '^cannot correct' "$log"
+  run -2 kiln provider sync --check
+  kiln provider sync --auto-approve
   run -0 cat "$log"
   shows "$named"
   read -r path body < <(sed -n 's/.*restore it with PUT //p' "$log")

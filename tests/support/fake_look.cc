@@ -218,7 +218,8 @@ Fact FakeCluster::see(const HostName& name, const Look& look) {
     Fact operator()(const TrialLook&) const { return Unknown{"the fake has none"}; }
     Fact operator()(const SecretLook&) const { return Unknown{"the fake has none"}; }
     Fact operator()(const ProgramLook&) const {
-      return TextSeen{std::string(64, 'a') + " kiln /usr/bin/kiln\n"};
+      return TextSeen{std::string(64, 'a') + " kiln /usr/bin/kiln\n" + std::string(64, 'c') +
+                      " ld.so /lib/ld.so\n"};
     }
     Fact operator()(const ProviderLook&) const {
       return see_provider(host, cluster.network_.provider_has_database(host));
