@@ -60,7 +60,8 @@ void judge_missing_ports(const Patient& patient, const HostName& host, const Row
           fmt::format(
               "it is the iface-id of {} on {}, but it is a virtual port, so the interface has no network",
               name, host),
-          "if it is a port of the API, set its device_id; otherwise give the interface another port");
+          "if it is a port of the API, set its device_owner to `compute:vm`; otherwise give the interface "
+          "another port");
     if (ports->names().contains(id) || ignored.contains(std::string(name))) continue;
     if (id.empty()) {
       judge_nameless_interface(patient, host, interfaces.rows().at(uuid), found);

@@ -105,6 +105,46 @@ void note_closed_ports(const resources::Context& context, Examination& found) {
                           names_in_short(closed));
 }
 
+/// The addresses of a port of the provider. That of a router lists them only in `external_ids`.
+std::vector<Ip> provider_addresses_of(const network::Row& port) {
+  std::vector<Ip> addresses = network::ips_of(port);
+  for (const std::string& word :
+       split(port.column("external_ids").at(network::kAllocatedKey).value_or(""), ' '))
+    if (const auto ip = Ip::parse(word)) addresses.push_back(*ip);
+  return addresses;
+}
+
+/// For the subnets of routers whose DHCP announces a gateway that no port has. On a physical network, the
+/// gateway may be outside OVN.
+void warn_of_missing_gateways(const resources::Context& context, Examination& found) {
+  const network::Model& model = resources::live_model(context);
+  for (const network::Row& on : model.all(catalog::logical_switch())) {
+    if (on.manager() != network::Manager::provider || !model.localnets_of(on).empty()) continue;
+    std::set<Ip> held;
+    std::vector<std::vector<Ip>> interfaces;
+    std::set<std::pair<std::string, std::string>> announced;
+    for (const network::Row& port : model.children(on, catalog::logical_switch_port())) {
+      const std::vector<Ip> addresses = provider_addresses_of(port);
+      held.insert(addresses.begin(), addresses.end());
+      if (port.text("type") == "router") interfaces.push_back(addresses);
+      if (const network::Row* const dhcp = model.reference(port, "dhcpv4-options"))
+        announced.emplace(dhcp->text("cidr"), dhcp->option("router"));
+    }
+    for (const auto& [cidr, router] : announced) {
+      const Prefix subnet = Prefix::parse(cidr).value_or(Prefix{});
+      const auto is_attached = [&](const std::vector<Ip>& own) {
+        return own.empty() || std::ranges::any_of(own, [&](const Ip& ip) { return subnet.contains(ip); });
+      };
+      if (const auto gateway = Ip::parse(router);
+          gateway && !held.contains(*gateway) && std::ranges::any_of(interfaces, is_attached))
+        found.warn(visible_text(health::provider_subject(on)),
+                   "subnet " + subnet.text() + " has a router, but no port has the gateway " +
+                       gateway->text() + " that DHCP announces",
+                   "add this address to fixed_ips of the router's port, or change gateway_ip of the subnet");
+    }
+  }
+}
+
 }  // namespace
 
 void note_idle_floating_ips(const Patient& patient, Examination& found) {
@@ -177,6 +217,7 @@ void judge_provider_rows(const Patient& patient, Examination& found) {
       found.notes.push_back(difference.evidence + "; " + difference.fix);
     else
       found.add(Health::fail, "provider", difference);
+  warn_of_missing_gateways(patient.context, found);
   note_disabled_objects(patient.context, found);
   note_closed_ports(patient.context, found);
 }

@@ -347,6 +347,11 @@ void describe(Visitor& visit, ProviderSpec& provider) {
                 "network if its port is updated only after it has moved.",
          .example = "false"},
         provider.requested_chassis);
+  visit({.name = "indirect-snat",
+         .doc = "If true, SNAT also covers the networks that a router reaches through its `routes`, such as "
+                "those behind a second router.",
+         .example = "true"},
+        provider.indirect_snat);
   visit({.name = "shared-networks",
          .doc = "Switches of this configuration on which every project may create ports.",
          .format = Format::network_name,

@@ -108,6 +108,7 @@ struct ProviderSpec {
   std::vector<std::string> gateway_nodes;
   std::map<std::string, AvailabilityZone> availability_zones;
   bool requested_chassis = true;
+  bool indirect_snat = false;
   std::vector<std::string> shared_networks;
   std::vector<std::string> external_networks;
   std::map<std::string, ProviderUser> users;

@@ -30,6 +30,7 @@ ProviderSpec with_reloadable_keys(ProviderSpec running, const ProviderSpec& next
   running.gateway_nodes = next.gateway_nodes;
   running.availability_zones = next.availability_zones;
   running.requested_chassis = next.requested_chassis;
+  running.indirect_snat = next.indirect_snat;
   running.shared_networks = next.shared_networks;
   running.external_networks = next.external_networks;
   running.defaults = next.defaults;

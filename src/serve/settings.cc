@@ -60,6 +60,7 @@ Result<Settings> Settings::from(const ProviderSpec& provider, const std::string&
                 {"gateway_mtu", defaults.gateway_mtu ? Json(*defaults.gateway_mtu) : Json()},
                 {"announce", defaults.announce},
                 {"reside_on_gateway", defaults.reside_on_gateway}});
+    if (provider.indirect_snat) all["indirect_snat"] = true;
     if (std::optional<Settings> complete = settings.with_shared(to_text(all))) return std::move(*complete);
   }
   return fail(ErrorCode::precondition, "the file of --networks is damaged, or is from a newer kiln");
@@ -78,6 +79,7 @@ std::optional<Settings> Settings::with_shared(const std::string& other) const {
                        .by_physnet = node_lists_in(member(all, "physnets")),
                        .by_zone = node_lists_in(member(all, "zones"))};
   settings.provider.requested_chassis = flag(all, "requested_chassis");
+  settings.provider.indirect_snat = flag(all, "indirect_snat");
   ProviderDefaults& usual = settings.provider.defaults;
   usual.dns_servers = texts_in(member(all, "dns_servers"));
   usual.router_options.clear();

@@ -1,4 +1,5 @@
 """Each attribute of the Networking API does to a guest's traffic what it does in Neutron."""
+import re
 import socket
 import unittest
 
@@ -57,10 +58,22 @@ class Routing(Cloud):
         first, second = (self.boot(allowed_address_pairs=[{"ip_address": "10.0.0.100"}])[1] for _ in range(2))
         _, neighbour = self.boot()
         connections = [Connection(neighbour, "10.0.0.100", "tcp", 443), Connection(self.outer, floating, "tcp", 443)]
+        self.api.update("port", shared, device_id="lb-1", device_owner="Octavia")
         for master in (first, second):
             announce(master, "10.0.0.100")
             wait_for(lambda master=master: self.reached(*connections) == [master] * 2, f"{master} to get the traffic", 15)
             master.ip("address del 10.0.0.100/32 dev eth0")
+
+    def test_doctor_names_a_subnet_whose_router_has_left_the_gateway_address(self):
+        router = self.api.create("router")
+        self.api.port(self.api.subnet("10.8.0.0/24", router=router))
+        self.api.port(self.api.subnet("10.9.0.0/24"))
+        interface, = self.api.request("GET", f"ports?device_id={router['id']}")["ports"]
+        for address, expected in (("10.8.0.9", ["10.8.0.1"]), ("10.8.0.1", [])):
+            self.api.update("port", interface, fixed_ips=[{"ip_address": address}])
+            report = " ".join(self.bed.kiln("doctor", check=False).stdout.split())
+            self.assertIn("provider-rows", report)
+            self.assertEqual(re.findall(r"no port has the gateway (\S+)", report), expected)
 
     def test_routes_lead_to_an_appliance_and_replace_the_default_route(self):
         router = self.api.router(self.public)

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "provider/cloud.h"
+#include "serve/networking/dhcp.h"
 
 namespace kiln::test::dhcp_test {
 namespace {
@@ -40,6 +41,29 @@ TEST_F(Dhcp, AddsThePortsRoutesToThoseOfTheSubnet) {
             "{10.9.0.0/16,10.0.0.8, 0.0.0.0/0,10.0.0.7}");
   EXPECT_EQ(offer(v4, {{"router", "10.0.0.7"}})["classless_static_route"],
             "{10.9.0.0/16,10.0.0.9, 0.0.0.0/0,10.0.0.7}");
+}
+
+TEST_F(Dhcp, SendsTheAddressOfATftpServerAsText) {
+  EXPECT_EQ(offer(v4, {{"tftp-server", "10.3.0.9"}})["tftp_server"], "\"10.3.0.9\"");
+  const Json port{{"extra_dhcp_opts", {{{"opt_name", "66"}, {"opt_value", "10.3.0.9"}, {"ip_version", 4}}}}};
+  EXPECT_EQ(serve::ExtraDhcpOptions::of(port, false, 4).options["tftp_server"], "10.3.0.9");
+}
+
+TEST_F(Dhcp, AnnouncesNoResolverForTheUnspecifiedAddress) {
+  ProviderSpec spec = Cloud::usual_spec();
+  spec.defaults.dns_servers = {"192.0.2.53", "2001:db8::53"};
+  cloud.restart(spec);
+  EXPECT_THAT(offer(v4, {}), testing::Contains(Pair("dns_server", HasSubstr("192.0.2.53"))));
+  const Json without = cloud.subnet("10.1.0.0/24", {{"dns_nameservers", {"0.0.0.0"}}});
+  for (const Json& subnet : {without, cloud.subnet("fd00::/64", {{"dns_nameservers", {"::"}}})})
+    EXPECT_THAT(offer(subnet, {}), testing::AllOf(Not(IsEmpty()), Each(Not(testing::Key("dns_server")))));
+
+  serve::Settings earlier = cloud.store().settings();
+  earlier.defaults = 4;
+  FixedRandom random;
+  serve::Call call{
+      .draft = serve::Draft(cloud.store()), .settings = earlier, .caller = {}, .now = {}, .random = random};
+  EXPECT_THAT(serve::announcements_of(call, without).dns_servers, ElementsAre("0.0.0.0"));
 }
 
 TEST_F(Dhcp, KnowsNeutronsNamesAndNumbers) {

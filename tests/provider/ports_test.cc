@@ -65,6 +65,21 @@ TEST_F(Ports, OfGuestsNeverBecomeVirtual) {
   EXPECT_EQ(parents_of(with_host) + parents_of(running) + parents_of(mutual), "");
 }
 
+TEST_F(Ports, StayVirtualWithADeviceThatIsNoGuest) {
+  const Json shared = port_at("10.0.0.100");
+  const Json with_device = port_at("10.0.0.101", {{"device_id", "lb-2"}});
+  const Json parent = cloud.port(subnet, pairs("10.0.0.100"));
+  cloud.port(subnet, pairs("10.0.0.101"));
+  cloud.update("ports", shared, {{"device_id", "lb-1"}, {"device_owner", "Octavia"}});
+  EXPECT_THAT(cloud.warnings, IsEmpty());
+  EXPECT_THAT(cloud.differences(), IsEmpty());
+  EXPECT_EQ(parents_of(shared), Cloud::id_of(parent));
+  EXPECT_EQ(parents_of(with_device), "");
+  cloud.update("ports", shared, {{"binding:host_id", "n1"}});
+  EXPECT_THAT(cloud.warnings, ElementsAre(HasSubstr("is no longer virtual")));
+  EXPECT_EQ(parents_of(shared), "");
+}
+
 TEST_F(Ports, TakeNeutronsSpellings) {
   Json attributes = pairs("10.0.1.50/24");
   attributes["mac_address"] = "FA-16-3E-00-00-01";

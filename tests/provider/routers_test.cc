@@ -102,5 +102,62 @@ TEST_F(Routers, ForwardPortsWhileThePortHasItsAddress) {
   EXPECT_TRUE(cloud.show("floatingips", floating)["router_id"].is_null());
 }
 
+TEST_F(Routers, TranslateTheNetworksBehindThemOnlyOnRequest) {
+  change_routes("add", {route("10.2.1.0/24", "10.0.0.9"), route("192.0.2.0/24", "203.0.113.9")});
+  EXPECT_THAT(cloud.all("NAT", "logical_ip"), ElementsAre("10.0.0.0/24"));
+  EXPECT_THAT(cloud.store().settings().shared, testing::Not(HasSubstr("indirect")));
+  ProviderSpec spec = Cloud::usual_spec();
+  spec.indirect_snat = true;
+  cloud.restart(spec);
+  EXPECT_THAT(cloud.all("NAT", "logical_ip"), ElementsAre("10.0.0.0/24", "10.2.1.0/24"));
+  change_routes("remove", Json::array({route("10.2.1.0/24", "10.0.0.9")}));
+  EXPECT_THAT(cloud.all("NAT", "logical_ip"), ElementsAre("10.0.0.0/24"));
+}
+
+TEST_F(Routers, WithTheGatewayOfTheSubnetCarryItsFloatingIps) {
+  const Json other = cloud.router(outer, cloud.subnet("10.1.0.0/24"));
+  const Json theirs = cloud.list("subnets", "cidr=10.1.0.0/24").at(0);
+  const auto attach = [&](const Json& to, const Json& subnet) {
+    EXPECT_EQ(cloud.request("PUT", "routers/" + Cloud::id_of(to) + "/add_router_interface",
+                            {{"port_id", cloud.port(subnet)["id"]}}),
+              200);
+  };
+  attach(router, theirs);
+  attach(other, inner);
+  EXPECT_EQ(floating_ip(port["id"])["router_id"], router["id"]);
+  EXPECT_EQ(floating_ip(cloud.port(theirs)["id"])["router_id"], other["id"]);
+}
+
+TEST_F(Routers, KeepAnAddressOnEachPort) {
+  const Json ports = cloud.list("ports", "device_id=" + Cloud::id_of(router));
+  ASSERT_THAT(ports, SizeIs(2));
+  for (const Json& own : ports)
+    EXPECT_EQ(cloud.try_update("ports", own, {{"fixed_ips", Json::array()}}), 409);
+}
+
+TEST_F(Routers, KeepTheAddressThatAFloatingIpLeadsTo) {
+  const Json floating = floating_ip(port["id"]);
+  Json addresses = {{{"ip_address", "10.0.0.77"}}};
+  EXPECT_EQ(cloud.try_update("ports", port, {{"fixed_ips", addresses}}), 400);
+  addresses.push_back(port["fixed_ips"][0]);
+  cloud.update("ports", port, {{"fixed_ips", addresses}});
+  EXPECT_EQ(cloud.show("floatingips", floating)["port_id"], port["id"]);
+}
+
+TEST_F(Routers, DoNotNeedTheAutomaticIpv6AddressOfAPortForItsFloatingIp) {
+  floating_ip(port["id"]);
+  const Json slaac =
+      cloud.subnet("fd00:11::/64", {{"network_id", inner["network_id"]}, {"ipv6_address_mode", "slaac"}});
+  EXPECT_EQ(cloud.request("DELETE", "subnets/" + Cloud::id_of(slaac)), 204);
+}
+
+TEST_F(Routers, MayHaveTheFirstAddressOfAnIpv6Subnet) {
+  const Json subnet = cloud.subnet("fd00:11::/64", {{"gateway_ip", "fd00:11::"}});
+  cloud.router(outer, subnet);
+  EXPECT_THAT(cloud.all("Logical_Router_Port", "networks"), testing::Contains("fd00:11::/64"));
+  EXPECT_EQ(cloud.port(subnet)["fixed_ips"][0]["ip_address"], "fd00:11::1");
+  EXPECT_EQ(cloud.try_update("subnets", cloud.subnet("10.5.0.0/24"), {{"gateway_ip", "10.5.0.0"}}), 400);
+}
+
 }  // namespace
 }  // namespace kiln::test::routers_test

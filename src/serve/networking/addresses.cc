@@ -16,6 +16,12 @@ Ip slaac_address(const Json& subnet, const std::string& mac) {
   return eui64_address(prefix_in(subnet, "cidr"), parse_mac(mac).value_or(0));
 }
 
+/// A host address, or the first IPv6 address if that is the gateway.
+bool is_assignable(const Json& subnet, const Ip& ip) {
+  const Prefix cidr = prefix_in(subnet, "cidr");
+  return IpRange::hosts_of(cidr).contains(ip) || (ip.v6 && ip == cidr.address && ip == gateway_of(subnet));
+}
+
 Refusal no_address_left(const std::string& network) {
   return conflict("IpAddressGenerationFailure", "No more IP addresses available on network " + network + '.');
 }
@@ -167,9 +173,7 @@ Outcome<const Object*> Allocator::subnet_for(const Json& wish, const char* attri
   const std::optional<Ip> ip = Ip::parse(text(wish, "ip_address"));
   if (id.empty() && !ip) return bad_input(attribute, "an element needs a subnet_id or an ip_address");
   for (const Object* subnet : subnets_)
-    if ((id.empty() || subnet->id() == id) &&
-        (!ip || IpRange::hosts_of(prefix_in(subnet->doc, "cidr")).contains(*ip)))
-      return subnet;
+    if ((id.empty() || subnet->id() == id) && (!ip || is_assignable(subnet->doc, *ip))) return subnet;
   if (!id.empty() && call_.draft.get(Type::subnet, id) == nullptr) return not_found(Type::subnet, id);
   return bad_input(attribute, ip ? ip->text() + " is not a valid IP for the specified subnet or network"
                                  : "subnet " + id + " is on another network");

@@ -88,7 +88,8 @@ std::vector<std::string> addresses_in_option(const std::string& value, bool v6, 
 }
 
 /// Values become part of a logical flow, so each is rebuilt from what was parsed, or quoted.
-std::optional<std::string> ovn_option_value(const std::string& value, catalog::DhcpType type, bool v6) {
+std::optional<std::string> ovn_option_value(const std::string& value, catalog::DhcpType type, bool v6,
+                                            int defaults) {
   using enum catalog::DhcpType;
   if (type == address || type == addresses || type == routes) {
     const std::vector<std::string> items = addresses_in_option(value, v6, type == routes);
@@ -96,7 +97,10 @@ std::optional<std::string> ovn_option_value(const std::string& value, catalog::D
                                                                   : std::optional(network::match_set(items));
   }
   if (type == mac) return parse_mac(value).transform(mac_text);
-  if (const std::optional<Ip> ip = Ip::parse(value); type == host && ip && !ip->v6) return ip->text();
+  // OVN sends an address without quotes as four bytes, which a client reads as a name (RFC 2132, 9.4).
+  if (const std::optional<Ip> ip = Ip::parse(value);
+      type == host && ip && !ip->v6 && defaults < kDhcpAsNeutronDefaults)
+    return ip->text();
   if (type == string || type == domains || type == host) {
     std::string content = unwrapped(value, '"', '"');
     if (type == domains) std::erase(content, ' ');
@@ -119,7 +123,7 @@ std::vector<std::string> routes_in_dhcp_option(const std::string& value) {
   return routes;
 }
 
-ExtraDhcpOptions ExtraDhcpOptions::of(const Json& port, bool v6) {
+ExtraDhcpOptions ExtraDhcpOptions::of(const Json& port, bool v6, int defaults) {
   ExtraDhcpOptions found;
   for (const Json& extra : port.at("extra_dhcp_opts")) {
     if ((number(extra, "ip_version") == 6) != v6) continue;
@@ -133,7 +137,7 @@ ExtraDhcpOptions ExtraDhcpOptions::of(const Json& port, bool v6) {
     const catalog::DhcpOption* const option =
         name == "server_mac" ? nullptr : catalog::find_dhcp_option(name, v6);
     const std::optional<std::string> value =
-        option == nullptr ? std::nullopt : ovn_option_value(written, option->type, v6);
+        option == nullptr ? std::nullopt : ovn_option_value(written, option->type, v6, defaults);
     if (!value)
       found.ignored.push_back(given);
     else if (name == "classless_static_route")

@@ -8,6 +8,9 @@
 
 namespace kiln::serve {
 
+/// From this version of the rows, a TFTP server is always text, and the unspecified address is no resolver.
+inline constexpr int kDhcpAsNeutronDefaults = 5;
+
 /// The `extra_dhcp_opts` of a port for one IP version, as Neutron's OVN driver reads them.
 struct ExtraDhcpOptions {
   TextMap options;                  ///< in OVN's syntax
@@ -15,7 +18,7 @@ struct ExtraDhcpOptions {
   bool is_disabled = false;
   std::vector<std::string> ignored;  ///< the names of those that OVN cannot send
 
-  static ExtraDhcpOptions of(const Json& port, bool v6);
+  static ExtraDhcpOptions of(const Json& port, bool v6, int defaults);
   bool empty() const { return options.empty() && routes.empty(); }
 };
 

@@ -66,18 +66,23 @@ Outcome<Json> floating_target(const Object& port, const std::string& address, co
                                           : "it is needed for a port with several IPv4 addresses");
 }
 
+/// A guest replies through the `gateway_ip` of its subnet, so the router with that address comes first.
 Outcome<std::string> router_between(Call& call, const Object& port, const std::string& subnet,
                                     const std::string& external, const std::string& required) {
+  const Object* const inner = call.draft.get(Type::subnet, subnet);
+  const std::string next_hop = inner == nullptr ? "" : text(inner->doc, "gateway_ip");
+  std::string other;
   for (const Object* gateway : call.draft.find(Type::router)) {
     if (text(gateway->doc.at("external_gateway_info"), "network_id") != external || !gateway->is_writable() ||
         (!required.empty() && gateway->id() != required))
       continue;
-    const auto is_on_subnet = [&](const Object* interface) {
-      return address_in(interface->doc, subnet).has_value();
-    };
-    if (std::ranges::any_of(ports_of_router(call, gateway->id(), kInterfaceOwner), is_on_subnet))
-      return gateway->id();
+    for (const Object* interface : ports_of_router(call, gateway->id(), kInterfaceOwner)) {
+      if (!address_in(interface->doc, subnet)) continue;
+      if (std::ranges::count(ip_texts_in(interface->doc.at("fixed_ips")), next_hop) > 0) return gateway->id();
+      if (other.empty()) other = gateway->id();
+    }
   }
+  if (!other.empty()) return other;
   return refuse(404, "ExternalGatewayForFloatingIPNotFound",
                 fmt::format("External network {} is not reachable from subnet {}, so port {} cannot have a "
                             "floating IP. Add the subnet to a router whose gateway is on that network.",

@@ -115,7 +115,7 @@ class HostPortRows {
 
   /// OVN serves one subnet of each IP version to a port. A port with its own options gets its own set.
   ovsdb::Value dhcp_set(bool v6) {
-    const ExtraDhcpOptions extra = ExtraDhcpOptions::of(doc_, v6);
+    const ExtraDhcpOptions extra = ExtraDhcpOptions::of(doc_, v6, call_.settings.defaults);
     if (extra.is_disabled) return {};
     // A host makes its other IPv6 addresses by itself.
     auto by_need = addresses_;

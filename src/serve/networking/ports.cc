@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "base/text.h"
 #include "catalog/catalog.h"
@@ -16,6 +17,7 @@
 #include "serve/networking/router_port_rows.h"
 #include "serve/networking/routers.h"
 #include "serve/networking/security_groups.h"
+#include "serve/networking/virtual_ports.h"
 #include "serve/store/port_text.h"
 
 // A port is a logical switch port that is named after its id. port_rows.cc has its rows.
@@ -119,11 +121,23 @@ void complete_address_pairs(Json& port) {
   port["allowed_address_pairs"] = std::move(pairs);
 }
 
-/// Disassociates the floating IPs that lead to the port, unless it still has their address.
-void drop_floating_ips(Call& call, const std::string& port, const Json& fixed_ips) {
-  drop_port_forwardings(call, port, fixed_ips);
+/// Refuses to take away an address that traffic depends on.
+Outcome<> check_remaining_addresses(Call& call, const Revision& port) {
+  const std::vector<std::string> addresses = ip_texts_in(port.doc.at("fixed_ips"));
+  if (addresses.empty() && is_router_port(port.doc) && !call.settings.is_ovirt)
+    return conflict("ServicePortInUse",
+                    "Port " + port.id() + " belongs to a router, so it needs a fixed IP.");
+  for (const Object* floating : call.draft.find(Type::floating_ip, "port_id", port.id()))
+    if (const std::string& target = text(floating->doc, "fixed_ip_address");
+        std::ranges::count(addresses, target) == 0)
+      return bad_request(fmt::format("Floating IP {} leads to {} in fixed_ips. Disassociate it first.",
+                                     floating->id(), target));
+  return {};
+}
+
+void drop_floating_ips(Call& call, const std::string& port) {
+  drop_port_forwardings(call, port, Json::array());
   for (const Object* floating : call.draft.find(Type::floating_ip, "port_id", port)) {
-    if (std::ranges::count(ip_texts_in(fixed_ips), text(floating->doc, "fixed_ip_address")) > 0) continue;
     Json doc = floating->doc;
     doc["port_id"] = doc["fixed_ip_address"] = doc["router_id"] = nullptr;
     call.revise(Type::floating_ip, std::move(doc));
@@ -140,7 +154,7 @@ void warn_of_port_attributes(Call& call, const Revision& port) {
     warn_of_no_effect(call, port, "binding:host_id", "`requested-chassis` is false");
   if (port.doc.at("extra_dhcp_opts").empty()) return;
   for (const bool v6 : {false, true}) {
-    const ExtraDhcpOptions extra = ExtraDhcpOptions::of(port.doc, v6);
+    const ExtraDhcpOptions extra = ExtraDhcpOptions::of(port.doc, v6, call.settings.defaults);
     const auto is_served = [&](const Json& fixed) {
       const Object* const subnet = call.draft.get(Type::subnet, text(fixed, "subnet_id"));
       return subnet != nullptr && ip_in(fixed, "ip_address").v6 == v6 && has_dhcp(subnet->doc);
@@ -170,8 +184,10 @@ Outcome<> check_port(Call& call, Revision& port) {
   complete_address_pairs(port.doc);
   KILN_TRY(check_dns_name(call, *network, port));
   warn_of_port_attributes(call, port);
+  warn_if_no_longer_virtual(call, port);
   if (port.is_new() || !port.changes("fixed_ips")) return {};
-  drop_floating_ips(call, port.id(), port.doc["fixed_ips"]);
+  KILN_TRY(check_remaining_addresses(call, port));
+  drop_port_forwardings(call, port.id(), port.doc["fixed_ips"]);
   if (!is_router_port(port.doc)) return {};
   call.draft.put(Type::port, port.doc);
   return check_router_links(call, text(port.doc, "device_id"));
@@ -182,7 +198,7 @@ Outcome<> release_port(Call& call, const Json& port) {
     return conflict("ServicePortInUse",
                     fmt::format("Port {} cannot be deleted directly via the port API: has device owner {}",
                                 text(port, "id"), text(port, "device_owner")));
-  drop_floating_ips(call, text(port, "id"), Json::array());
+  drop_floating_ips(call, text(port, "id"));
   return {};
 }
 

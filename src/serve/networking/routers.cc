@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "catalog/catalog.h"
@@ -164,6 +165,20 @@ void present_router(Call& call, const Object& router, Json& shown) {
   shown[kGatewayInfo] = gateway_info_of(call, router.doc);
 }
 
+/// The sources that SNAT covers. A network behind the router needs a route for its replies.
+std::set<Prefix> translated_networks(const Call& call, const Json& router,
+                                     const std::vector<RouterAddress>& addresses) {
+  std::set<Prefix> networks;
+  for (const RouterAddress& inner : addresses) {
+    if (inner.is_external() || inner.ip.v6) continue;
+    networks.insert(inner.network());
+    for (const Json& route : router.at("routes"))
+      if (call.settings.provider.indirect_snat && inner.network().contains(ip_in(route, "nexthop")))
+        networks.insert(prefix_in(route, "destination"));
+  }
+  return networks;
+}
+
 void add_gateway_rows(Call& call, const Object& router, RowSet& rows) {
   const std::vector<RouterAddress> addresses = addresses_of_router(call, router.id());
   std::size_t stated = 0;
@@ -188,10 +203,9 @@ void add_gateway_rows(Call& call, const Object& router, RowSet& rows) {
                router.row);
     // As in Neutron, IPv6 is routed.
     if (v6 || !flag(router.doc.at(kGatewayInfo), "enable_snat")) continue;
-    for (const RouterAddress& inner : addresses)
-      if (!inner.is_external() && !inner.ip.v6)
-        rows.add(catalog::nat(), rows.uuid_for("snat " + inner.network().text()),
-                 network::snat_rule(outer->ip, inner.network()), {}, router.row);
+    for (const Prefix& inner : translated_networks(call, router.doc, addresses))
+      rows.add(catalog::nat(), rows.uuid_for("snat " + inner.text()), network::snat_rule(outer->ip, inner),
+               {}, router.row);
   }
 }
 

@@ -52,11 +52,14 @@ Outcome<> check_cidr(Call& call, const Json& subnet, const Object& network) {
   return {};
 }
 
-Outcome<> check_pools(const Json& subnet) {
+Outcome<> check_pools(const Call& call, const Json& subnet) {
   const IpRange hosts = IpRange::hosts_of(prefix_in(subnet, "cidr"));
   const std::optional<Ip> gateway = gateway_of(subnet);
-  if (gateway && (gateway->v6 != hosts.first.v6 || gateway->value == 0 ||
-                  (prefix_in(subnet, "cidr").contains(*gateway) && !hosts.contains(*gateway))))
+  // The first IPv6 address is that of the subnet's routers (RFC 4291, 2.6.1).
+  const bool needs_host_address = !hosts.first.v6 || call.settings.is_ovirt;
+  if (gateway &&
+      (gateway->v6 != hosts.first.v6 || gateway->value == 0 ||
+       (needs_host_address && prefix_in(subnet, "cidr").contains(*gateway) && !hosts.contains(*gateway))))
     return bad_input("gateway_ip", gateway->text() + " is not a host address for the subnet");
   std::vector<IpRange> ranges;
   for (const Json& pool : subnet.at("allocation_pools")) {
@@ -125,7 +128,7 @@ Outcome<> check_subnet(Call& call, Revision& subnet) {
   if (is_ovirt && subnet.is_new() && cidr.address.v6 && doc["ipv6_ra_mode"].is_null())
     doc["ipv6_address_mode"] = ipv6_mode_of(doc);
   KILN_TRY(check_ipv6_modes(doc, network->doc));
-  KILN_TRY(check_pools(doc));
+  KILN_TRY(check_pools(call, doc));
   if (!doc["host_routes"].empty() && (cidr.address.v6 || !flag(doc, "enable_dhcp")))
     warn_of_no_effect(call, subnet, "host_routes", "only DHCPv4 announces routes");
   if (!host_routes_fit(doc))
@@ -155,9 +158,10 @@ Outcome<> release_subnet(Call& call, const Json& subnet) {
   for (const Object* port : call.draft.find(Type::port, "network_id", network)) {
     if (!address_in(port->doc, id)) continue;
     const bool gives_way = uses_slaac(subnet) || call.settings.is_ovirt;
-    if (!gives_way || is_router_port(port->doc) || !port->is_writable() ||
-        call.draft.has(Type::floating_ip, "port_id", port->id()) ||
-        call.draft.has(Type::port_forwarding, "internal_port_id", port->id()))
+    const bool is_translated = number(subnet, "ip_version") == 4 &&
+                               (call.draft.has(Type::floating_ip, "port_id", port->id()) ||
+                                call.draft.has(Type::port_forwarding, "internal_port_id", port->id()));
+    if (!gives_way || is_translated || is_router_port(port->doc) || !port->is_writable())
       return refusal("port " + port->id());
     Json doc = port->doc;
     std::erase_if(doc["fixed_ips"].get_ref<Json::array_t&>(),

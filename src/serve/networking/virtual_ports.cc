@@ -26,8 +26,8 @@ bool may_have_parents(Call& call, const std::string& address) {
 
 bool is_of_a_guest(const Json& port) {
   const std::string& owner = text(port, "device_owner");
-  return !text(port, "binding:host_id").empty() || !text(port, "device_id").empty() ||
-         owner.starts_with("compute:") || owner == "oVirt" || !port.at("allowed_address_pairs").empty();
+  return !text(port, "binding:host_id").empty() || owner.starts_with("compute:") || owner == "oVirt" ||
+         !port.at("allowed_address_pairs").empty();
 }
 
 }  // namespace
@@ -37,6 +37,8 @@ VirtualPort VirtualPort::of(Call& call, const Object& port) {
   const ovsdb::Row& row = call.draft.store().columns_of(catalog::logical_switch_port(), port.row);
   const std::optional<std::string> note = ovsdb::column(row, "external_ids").at(kBoundKey);
   const bool was_virtual = text_in(row, "type") == "virtual";
+  // A load balancer service sets `device_id` on the port of an address that is already shared.
+  if (!text(port.doc, "device_id").empty() && (!was_virtual || call.settings.is_ovirt)) return {};
   const bool is_bound = note == "true" || (!was_virtual && ovsdb::column(row, "up").as_bool() == true &&
                                            (!note || *note < format_utc(call.now - kReleaseTime)));
   for (const Json& fixed : port.doc.at("fixed_ips")) {
@@ -54,6 +56,15 @@ VirtualPort VirtualPort::of(Call& call, const Object& port) {
           .note = was_virtual      ? std::optional(format_utc(call.now))
                   : note == "true" ? std::nullopt
                                    : note};
+}
+
+void warn_if_no_longer_virtual(Call& call, const Revision& port) {
+  if (port.is_new() || !is_of_a_guest(port.doc)) return;
+  const Uuid row = call.draft.get(Type::port, port.id())->row;
+  if (text_in(call.draft.store().columns_of(catalog::logical_switch_port(), row), "type") == "virtual")
+    call.warnings.push_back(
+        "Port " + port.id() +
+        " is no longer virtual, so the ports that share its address get no traffic for it.");
 }
 
 }  // namespace kiln::serve

@@ -22,4 +22,7 @@ struct VirtualPort {
   static VirtualPort of(Call& call, const Object& port);
 };
 
+/// For an update that gives a virtual port to a guest.
+void warn_if_no_longer_virtual(Call& call, const Revision& port);
+
 }  // namespace kiln::serve
