@@ -99,6 +99,8 @@ class Jobs:
             "kiln": lambda: self.needs.built(preset, "kiln"),
             "linters": lambda: self.needs.tools("linters"),
             "linux": lambda: [self.needs.base_image("--kernel=built")],
+            "neutron": lambda: (self.needs.ovn(preset, MAIN_RELEASE)
+                                + self.needs.packages("tests/sandbox/packages.txt", "tests/neutron/packages.txt")),
             "npm": lambda: self.needs.tools("npm"),
             "ovn": lambda: (self.needs.ovn(preset, MAIN_RELEASE, *OTHER_RELEASES)
                             + self.needs.packages("tests/sandbox/packages.txt", "tests/guests/packages.txt")),

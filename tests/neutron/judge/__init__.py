@@ -1,0 +1,1 @@
+"""Compares `kiln serve` with a real Neutron. README.md in the parent directory describes how."""
