@@ -88,7 +88,8 @@ def start_kiln() -> Peer:
     (directory / "provider.toml").write_text(CONFIGURATION.format(directory))
     log = directory / "serve.log"
     with log.open("w") as output:
-        server = subprocess.Popen([KILN, "serve", directory / "provider.toml"], stderr=output, env={**os.environ, "BENCH_PASSWORD": "bench"})
+        server = subprocess.Popen([KILN, "serve", directory / "provider.toml"], stderr=output,
+                                  env={**os.environ, "BENCH_PASSWORD": "bench"})
     deadline = time.monotonic() + 120
     while "serving" not in log.read_text():
         if server.poll() is not None or time.monotonic() > deadline:

@@ -128,6 +128,22 @@ TEST_F(Routers, WithTheGatewayOfTheSubnetCarryItsFloatingIps) {
   EXPECT_EQ(floating_ip(cloud.port(theirs)["id"])["router_id"], other["id"]);
 }
 
+TEST_F(Routers, RevealNothingAboutThePortsOfOtherProjects) {
+  const auto forwarding_to = [](const Json& target) {
+    return Json{{"external_port", 2222}, {"internal_port", 22}, {"internal_port_id", target["id"]}};
+  };
+  const auto path_of = [](const Json& floating) {
+    return "floatingips/" + Cloud::id_of(floating) + "/port_forwardings";
+  };
+  const Json associated = cloud.port(inner);
+  floating_ip(associated["id"]);
+  cloud.create(path_of(floating_ip()), forwarding_to(port));
+  cloud.caller = {.user = "alice", .project = "alice", .role = serve::Role::member};
+  const Json own = floating_ip();
+  EXPECT_EQ(cloud.try_update("floatingips", own, {{"port_id", port["id"]}}), 404);
+  EXPECT_EQ(cloud.try_create(path_of(own), forwarding_to(associated)), 404);
+}
+
 TEST_F(Routers, KeepAnAddressOnEachPort) {
   const Json ports = cloud.list("ports", "device_id=" + Cloud::id_of(router));
   ASSERT_THAT(ports, SizeIs(2));

@@ -102,7 +102,8 @@ Outcome<> associate_floating_ip(Call& call, Revision& floating) {
     return {};
   }
   if (!floating.changes("port_id") && !floating.changes("fixed_ip_address")) return {};
-  if (forwards || call.draft.has(Type::port_forwarding, "internal_port_id", text(doc, "port_id")))
+  if (forwards || (call.visible(Type::port, text(doc, "port_id")) &&
+                   call.draft.has(Type::port_forwarding, "internal_port_id", text(doc, "port_id"))))
     return conflict("PortHasPortForwarding", "The floating IP or the port has port forwardings.");
   KILN_TRY_ASSIGN(const FloatingTarget target, find_floating_target(call, doc, text(doc, "port_id"),
                                                                     text(floating.given, "fixed_ip_address"),

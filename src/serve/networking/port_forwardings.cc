@@ -37,7 +37,8 @@ Outcome<> check_port_forwarding(Call& call, Revision& forwarding) {
   Json floating = parent->doc;
   doc.update({{"floatingip_id", call.parent}, {"project_id", floating.at("project_id")}});
   const std::string port = text(doc, "internal_port_id");
-  if (!floating.at("port_id").is_null() || call.draft.has(Type::floating_ip, "port_id", port))
+  if (!floating.at("port_id").is_null() ||
+      (call.visible(Type::port, port) && call.draft.has(Type::floating_ip, "port_id", port)))
     return conflict("PortHasBindingFloatingIP",
                     "The floating IP is associated with a port, or the port with a floating IP.");
   const bool keeps_address =

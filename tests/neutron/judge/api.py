@@ -123,14 +123,14 @@ class Cloud:
             if (exchange.caller, exchange.method, exchange.path) == ("admin", "GET", parts[0]):
                 for identifier in [known for known in self.objects[kind] if known not in {one["id"] for one in listed}]:
                     self.forget(kind, identifier)
-            for one in listed:
+            for one in sorted(listed, key=stable_order):
                 self.remember(kind, one | ({"floatingip_id": parts[1]} if kind == "port_forwarding" else {}))
 
     def remember(self, kind, one):
         self.objects[kind][one["id"]] = self.get(kind, one["id"]) | one
         if (one.get("external_gateway_info") or {}).get("enable_snat") is False:
             self.had_no_snat.add(one["id"])
-        for rule in one.get("security_group_rules", []):
+        for rule in sorted(one.get("security_group_rules", []), key=stable_order):
             self.remember("security_group_rule", rule)
 
     def forget(self, kind, identifier):
@@ -141,6 +141,11 @@ class Cloud:
                                 ("port_forwarding", "internal_port_id"), ("port", "device_id")):
             for one in self.all(part, **{attribute: identifier}):
                 self.forget(part, one["id"])
+
+
+def stable_order(one):
+    """Neutron lists objects by their random ids, which must not change the course of a seed."""
+    return [str(one.get(key)) for key in ("project_id", "name", "device_owner", "direction", "ethertype")]
 
 
 def addresses_of(port):

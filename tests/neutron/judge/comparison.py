@@ -2,7 +2,7 @@
 import json
 from dataclasses import dataclass
 
-from .api import Cloud, Exchange, singular
+from .api import FLOATING, Cloud, Exchange, singular
 
 ABSENT = "(absent)"
 # Only their presence is compared.
@@ -25,7 +25,8 @@ class Case:
         def text(value):
             return f"{value.status} {value.error} {value.message}".strip() if isinstance(value, Exchange) else json.dumps(value)
 
-        context = f"{self.request.caller}: {self.request.method} {self.request.path} {json.dumps(self.request.body)}" if self.request else ""
+        sent = self.request
+        context = f"{sent.caller}: {sent.method} {sent.path} {json.dumps(sent.body)}" if sent else ""
         subject = "" if self.aspect == "status" else json.dumps(self.subject)
         return "\n    ".join(filter(None, [f"{self.aspect} of {self.where}", context, subject, f"Neutron: {text(self.theirs)}",
                                            f"kiln:    {text(self.ours)}"]))
@@ -52,8 +53,12 @@ def field_differences(kind, theirs, ours):
             yield "field", f"{kind}.{key}", canonical(their_value), canonical(our_value), theirs
 
 
+def identity(one):
+    return one["device_id" if one.get("device_owner") == FLOATING else "id"]
+
+
 def list_differences(kind, theirs, ours):
-    theirs, ours = ({one["id"]: one for one in side} for side in (theirs, ours))
+    theirs, ours = ({identity(one): one for one in side} for side in (theirs, ours))
     for identifier in theirs | ours:
         if identifier in theirs and identifier in ours:
             yield from field_differences(kind, theirs[identifier], ours[identifier])
@@ -91,6 +96,7 @@ def packet_differences(plan, theirs, ours, cloud):
     cases = [Case("setting", where.removeprefix("port."), their_value, our_value, cloud.get("port", port), cloud)
              for port in plan["hosts"]
              for _, where, their_value, our_value, _ in field_differences("port", theirs["settings"][port], ours["settings"][port])]
+    paths = zip(plan["connections"], theirs["connections"], ours["connections"], strict=True)
     return cases + [Case("connection", connection["service"], their_path, our_path, connection, cloud)
-                    for connection, their_path, our_path in zip(plan["connections"], theirs["connections"], ours["connections"], strict=True)
+                    for connection, their_path, our_path in paths
                     if canonical(their_path) != canonical(our_path)]

@@ -124,8 +124,10 @@ def ipv6_gateway(case):
 @listed("field")
 def rule_spelling(case):
     match case.where.removeprefix("security_group_rule."), case.theirs, case.ours:
-        case ("description", None, "") | ("protocol", "ipv6-icmp", "icmp") | ("port_range_min", None, 1) | ("port_range_max", None, 65535):
+        case ("description", None, "") | ("protocol", "ipv6-icmp", "icmp"):
             return case.where.startswith("security_group_rule.")
+        case ("port_range_min", None, 1) | ("port_range_max", None, 65535):
+            return True
         case "remote_ip_prefix", str(), str():
             return str(ip_network(case.theirs, strict=False)) in (case.ours, case.ours + "/32")
     return False
@@ -168,9 +170,9 @@ def gateway_port_project(case):
     return case.where in ("port.project_id", "port.tenant_id") and case.theirs == "" and case.subject["device_owner"] == GATEWAY
 
 
-@listed("object")
+@listed("field")
 def floating_ip_port(case):
-    return case.subject.get("device_owner") == FLOATING and case.request.caller == "admin"
+    return case.subject.get("device_owner") == FLOATING and case.where in ("port.id", "port.mac_address")
 
 
 @listed("field", "status")
@@ -236,7 +238,8 @@ def router_on_shared_network(case):
 def harmless_settings(case):
     given = case.request.given
     if only_kiln_accepts(case, "(PUT|POST) routers", 403):
-        return given["external_gateway_info"].get("enable_snat") in (True, (case.subject.get("external_gateway_info") or {}).get("enable_snat", True))
+        before = case.subject.get("external_gateway_info") or {}
+        return given["external_gateway_info"].get("enable_snat") in (True, before.get("enable_snat", True))
     if not only_kiln_accepts(case, "(PUT|POST) ports", 403):
         return False
     old = case.subject
@@ -255,6 +258,11 @@ def repeated_elements(case):
 @listed("status")
 def small_subnet(case):
     return only_kiln_accepts(case, "POST subnets") and case.request.given.get("cidr", "").endswith("/31")
+
+
+@listed("status")
+def small_mtu(case):
+    return only_neutron_accepts(case, "POST networks", "InvalidInput") and case.request.given.get("mtu", 68) < 68
 
 
 @listed("status")
@@ -301,7 +309,8 @@ def tags_of_missing_object(case):
 RENAMED = {
     "IpAddressAlreadyAllocated": "IpAddressInUse", "RouterExternalGatewayInUseByFloatingIp": "RouterInUseByFloatingIP",
     "RouterInterfaceInUseByFloatingIP": "RouterInUseByFloatingIP", "RouterInterfaceNotFoundForSubnet": "RouterInterfaceNotFound",
-    "PortSecurityAndIPRequiredForSecurityGroups": "PortSecurityPortHasSecurityGroup", "FipInUseByPortForwarding": "PortHasPortForwarding",
+    "PortSecurityAndIPRequiredForSecurityGroups": "PortSecurityPortHasSecurityGroup",
+    "FipInUseByPortForwarding": "PortHasPortForwarding",
     "FloatingIPPortAlreadyAssociated": "PortHasBindingFloatingIP", "AdminRequired": "PolicyNotAuthorized",
     "HTTPForbidden": "PolicyNotAuthorized"}
 
@@ -329,7 +338,8 @@ COINCIDING = {
     "PUT routers": "InvalidRoutes RouterInUseByFloatingIP",
     "DELETE routers": "InvalidRoutes RouterExternalGatewayInUseByFloatingIp RouterInUse",
     "PUT routers/add_router_interface": "BadRequest PortInUse IpAddressInUse",
-    "PUT routers/remove_router_interface": "RouterInterfaceInUseByFloatingIP RouterInterfaceInUseByRoute SubnetNotFound RouterInterfaceNotFound",
+    "PUT routers/remove_router_interface": "RouterInterfaceInUseByFloatingIP RouterInterfaceInUseByRoute "
+                                           "SubnetNotFound RouterInterfaceNotFound",
     "(PUT|POST) floatingips": "PortHasPortForwarding BadRequest FloatingIPPortAlreadyAssociated ExternalGatewayForFloatingIPNotFound",
     "POST floatingips/port_forwardings": "BadRequest PortHasBindingFloatingIP"}
 
@@ -352,7 +362,8 @@ def lease_time(case):
 @listed("setting")
 def dhcp_without_gateway(case):
     subnets = subnets_of(case, case.subject, 4)
-    return case.where.startswith("dhcp ") and case.theirs == ABSENT and any(not one["gateway_ip"] and one["enable_dhcp"] for one in subnets)
+    return case.where.startswith("dhcp ") and case.theirs == ABSENT and any(
+        not one["gateway_ip"] and one["enable_dhcp"] for one in subnets)
 
 
 @listed("setting")

@@ -102,8 +102,8 @@ def dhcp6_solicit(mac):
 
 
 def router_solicitation(mac):
-    return build(Packet(mac, "33:33:00:00:00:02", link_local(mac), "ff02::2", ICMP6, struct.pack("!B7xBB6s", 133, 1, 1, mac_bytes(mac))),
-                 hops=255)
+    message = struct.pack("!B7xBB6s", 133, 1, 1, mac_bytes(mac))
+    return build(Packet(mac, "33:33:00:00:00:02", link_local(mac), "ff02::2", ICMP6, message), hops=255)
 
 
 def solicited_address(packet):

@@ -5,7 +5,8 @@ import re
 from .frames import link_local
 
 # An id, a MAC address, or the end of an IPv6 address or host name that is made from one.
-NAME = re.compile(r"[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}|fa:16:3e(?::[0-9a-f]{2}){3}|f816[:-]3eff[:-]fe[0-9a-f]{2}[:-][0-9a-f]{1,4}")
+NAME = re.compile(r"[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}|fa:16:3e(?::[0-9a-f]{2}){3}"
+                  r"|f816[:-]3eff[:-]fe[0-9a-f]{2}[:-][0-9a-f]{1,4}")
 # They identify an object that a server has created by itself.
 TRAITS = ("project_id", "name", "device_owner", "device_id", "security_group_id", "direction", "ethertype")
 

@@ -23,7 +23,8 @@ def plan_probes(cloud, random):
     for port in shared:
         for holder in [parent for parent in cloud.parents_of(port) if parent in guests][:1]:
             for fixed in port["fixed_ips"]:
-                if ":" not in fixed["ip_address"] and {"ip_address": fixed["ip_address"], "mac_address": holder["mac_address"]} in holder["allowed_address_pairs"]:
+                pair = {"ip_address": fixed["ip_address"], "mac_address": holder["mac_address"]}
+                if ":" not in fixed["ip_address"] and pair in holder["allowed_address_pairs"]:
                     hosts[holder["id"]]["announces"].append(fixed["ip_address"])
                     sources.append((holder, fixed))
     # Hosts in the networks that a router reaches through a guest.
@@ -155,7 +156,8 @@ class Probing:
             for port, packet in accepted:
                 index = (frames.number_of(packet) or 0) - first_number
                 if 0 <= index < len(outcomes):
-                    service = int.from_bytes(packet.data[2:4]) if role == "request" and packet.protocol in (frames.TCP, frames.UDP) else 0
+                    has_service = role == "request" and packet.protocol in (frames.TCP, frames.UDP)
+                    service = int.from_bytes(packet.data[2:4]) if has_service else 0
                     outcomes[index].append([role, port, packet.source, packet.destination, service])
                     sent.append((port, frames.build(frames.reply_to(packet))))
         return [sorted(outcome) for outcome in outcomes]

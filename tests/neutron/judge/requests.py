@@ -4,7 +4,7 @@ Values come from small sets, so that objects collide and depend on each other. A
 """
 from ipaddress import ip_network
 
-from .api import COLLECTIONS, INTERFACE, MEMBERS, PROJECTS, addresses_of, singular
+from .api import COLLECTIONS, FLOATING, GATEWAY, INTERFACE, MEMBERS, PROJECTS, addresses_of, singular
 
 PUBLIC = {"router:external": True, "provider:network_type": "flat", "provider:physical_network": "public"}
 DHCP_OPTIONS = (("tftp-server", "10.3.0.9"), ("tftp-server", "boot.example.org"), ("66", "10.3.0.9"), ("bootfile-name", "pxelinux.0"),
@@ -173,7 +173,8 @@ def wished_addresses(s, network_id):
 def port_settings(s, project):
     groups = [group["id"] for group in s.cloud.all("security_group", project_id=project)]
     name, value = s.one_of(*DHCP_OPTIONS, DHCP_OPTIONS[0], DHCP_OPTIONS[0])
-    pair = {"ip_address": s.one_of("172.16.0.0/16", "10.0.0.253", "10.1.0.253")} | s.one_of({}, {}, {"mac_address": "02:00:00:00:01:01"})
+    pair = {"ip_address": s.one_of("172.16.0.0/16", "10.0.0.253", "10.1.0.253")}
+    pair |= s.one_of({}, {}, {"mac_address": "02:00:00:00:01:01"})
     return s.one_of(
         *[{"security_groups": s.random.sample(groups, min(len(groups), s.one_of(0, 1, 1, 2)))}] * 3,
         {"port_security_enabled": False, "security_groups": []}, {"port_security_enabled": s.chance(0.5)},
@@ -215,6 +216,9 @@ def update_port(s):
 def change_addresses(s):
     port = s.pick([port for port in s.cloud.guests() if not s.cloud.parents_of(port)])
     wish = wished_addresses(s, port["network_id"])
+    # Which of its addresses in a subnet a port keeps is up to the server.
+    if "ip_address" not in wish[0] and sum(fixed["subnet_id"] == wish[0]["subnet_id"] for fixed in port["fixed_ips"]) > 1:
+        raise NothingSuitable
     # Neutron would keep the forwardings of a port without addresses.
     nothing = wish if has_forwardings(s, port["id"]) else []
     if s.update(s.actor(port), "ports", port, {"fixed_ips": s.one_of(wish, wish, port["fixed_ips"] + wish, nothing)}).succeeded:
@@ -229,7 +233,8 @@ def update_interface(s):
 def share_address(s):
     """A port reserves an address that a guest has as an allowed address pair."""
     parent = s.pick([port for port in s.cloud.guests() if port["port_security_enabled"] and port["fixed_ips"]
-                     and not s.cloud.parents_of(port) and port["project_id"] == s.cloud.get("network", port["network_id"])["project_id"]])
+                     and not s.cloud.parents_of(port)
+                     and port["project_id"] == s.cloud.get("network", port["network_id"])["project_id"]])
     subnet = s.pick([subnet for fixed in parent["fixed_ips"] for subnet in inner_subnets(s, id=fixed["subnet_id"], ip_version=4)])
     caller, address = s.owner(parent), host_in(subnet, 108)
     shared = s.create(caller, "ports", {"name": s.name(), "network_id": parent["network_id"], "fixed_ips": [{"ip_address": address}]})
@@ -282,7 +287,8 @@ def align_gateway(s, router):
         s.update("admin", "routers", router, {"external_gateway_info": None})
     elif before and now and now["enable_snat"] and not before["enable_snat"]:
         for is_enabled in (False, True):
-            s.update("admin", "routers", router, {"external_gateway_info": {"network_id": now["network_id"], "enable_snat": is_enabled}})
+            s.update("admin", "routers", router,
+                     {"external_gateway_info": {"network_id": now["network_id"], "enable_snat": is_enabled}})
 
 
 def try_router(s):
@@ -336,7 +342,8 @@ def change_routes(s):
 def route_through_guest(s):
     """A guest forwards for a network behind it."""
     interface = s.pick(s.cloud.all("port", device_owner=INTERFACE))
-    router, subnet = s.cloud.get("router", interface["device_id"]), s.pick(inner_subnets(s, id=interface["fixed_ips"][0]["subnet_id"], ip_version=4))
+    router = s.cloud.get("router", interface["device_id"])
+    subnet = s.pick(inner_subnets(s, id=interface["fixed_ips"][0]["subnet_id"], ip_version=4))
     if port := s.create(s.owner(subnet), "ports", {"network_id": subnet["network_id"], "port_security_enabled": False,
                                                    "fixed_ips": [{"subnet_id": subnet["id"]}]}):
         hop = next(address for address in addresses_of(port) if ":" not in address)
@@ -383,7 +390,8 @@ def create_forwarding(s):
     floating = s.pick(free) if free else s.create(s.owner(port), "floatingips", {"floating_network_id": external_network(s)["id"]})
     if floating:
         s.create(s.actor(floating), f"floatingips/{floating['id']}/port_forwardings", {
-            "protocol": s.one_of("tcp", "tcp", "udp"), "external_port": s.one_of(2222, 2222, 80), "internal_port": s.one_of(22, 80, 5000),
+            "protocol": s.one_of("tcp", "tcp", "udp"), "external_port": s.one_of(2222, 2222, 80),
+            "internal_port": s.one_of(22, 80, 5000),
             "internal_port_id": port["id"], "internal_ip_address": address})
         s.send(s.owner(floating), "GET", "floatingips/" + floating["id"])
 
@@ -432,8 +440,10 @@ def try_rule(s):
     group = s.pick(s.cloud.all("security_group"))
     attributes = {"security_group_id": group["id"], "direction": "ingress", "protocol": "tcp", "remote_ip_prefix": "192.0.2.0/24"}
     s.create(s.owner(group), "security-group-rules", attributes | s.one_of(
-        ports_from(1, 65535), ports_from(80, 22), ports_from(0, 22), ports_from(22, None), ports_from(22, 65536), ports_from("22", "22"),
-        {"protocol": None, **ports_from(22, 22)}, {"protocol": "icmp", **ports_from(None, 0)}, {"protocol": "icmp", **ports_from(256, 0)},
+        ports_from(1, 65535), ports_from(80, 22), ports_from(0, 22), ports_from(22, None), ports_from(22, 65536),
+        ports_from("22", "22"),
+        {"protocol": None, **ports_from(22, 22)}, {"protocol": "icmp", **ports_from(None, 0)},
+        {"protocol": "icmp", **ports_from(256, 0)},
         {"protocol": "gre", **ports_from(22, 22)}, {"protocol": "TCP"}, {"protocol": "256"}, {"protocol": "ipv6-icmp"},
         {"remote_ip_prefix": "192.0.2.7/24"}, {"remote_ip_prefix": "192.0.2.7"}, {"ethertype": "IPv6"}, {"direction": "in"},
         {"remote_group_id": group["id"]}), briefly=True)
@@ -443,7 +453,7 @@ def some_object(s, collections=COLLECTIONS, deleted=0.08):
     collection = s.one_of(*collections)
     kind = singular(collection)
     candidates = s.cloud.deleted[kind] if s.chance(deleted) else s.cloud.all(kind)
-    return collection, s.pick([one for one in candidates if one.get("device_owner") in (None, "", "compute:nova", "Octavia", INTERFACE)])
+    return collection, s.pick([one for one in candidates if one.get("device_owner") not in (GATEWAY, FLOATING)])
 
 
 def delete(s):
@@ -465,7 +475,8 @@ def delete(s):
 def change_tags(s):
     collection, one = some_object(s, COLLECTIONS[:-1])
     path, tag = f"{collection}/{one['id']}/tags", s.one_of("red", "blue")
-    s.send(s.actor(one), *s.one_of(("PUT", path, {"tags": s.one_of(["red", "blue"], ["blue"], ["red", "red"])}), ("PUT", f"{path}/{tag}"),
+    s.send(s.actor(one), *s.one_of(("PUT", path, {"tags": s.one_of(["red", "blue"], ["blue"], ["red", "red"])}),
+                                   ("PUT", f"{path}/{tag}"),
                                    ("PUT", f"{path}/{tag}"), ("DELETE", f"{path}/{tag}"), ("DELETE", path), ("GET", f"{path}/{tag}")))
 
 
@@ -482,9 +493,12 @@ def read(s):
     elif "name" in one and s.chance(0.25):
         s.send("admin", "GET", f"{collection}?fields=name&sort_key=name&sort_dir={s.one_of('asc', 'desc')}&limit=3")
     else:
-        filters = [f"{key}={one[key]}" for key in ("name", "project_id", "network_id", "direction", "ip_version", "shared") if one.get(key)]
+        filters = [f"{key}={one[key]}" for key in ("name", "project_id", "network_id", "direction", "ip_version", "shared")
+                   if one.get(key)]
         filters += ["tags=red", "not-tags-any=red,blue"] if collection != "security-group-rules" else []
-        s.send(s.one_of(*MEMBERS), "GET", f"{collection}?{s.one_of(*filters, 'description=other', 'colour=red')}" if s.chance(0.6) else collection)
+        caller = s.one_of(*MEMBERS)
+        query = "?" + s.one_of(*filters, "description=other", "colour=red") if s.chance(0.6) else ""
+        s.send(caller, "GET", collection + query)
 
 
 def meet_quota(s):
