@@ -18,10 +18,14 @@ inline bool northd_aborts_on_replacement(const std::string& version) {
 }
 
 /// The operation to append to a transaction, so that such an ovn-northd recomputes when it sees the result.
-/// Returns nothing for other versions. It sends no query unless the transaction deletes a switch or a router.
+/// Returns nothing for other versions. It sends no query unless the transaction deletes a switch or a router,
+/// or disables a router.
 inline Result<std::optional<Operation>> recompute_for(const Transaction& transaction, Client& client,
                                                       Duration timeout) {
   const auto deletes_datapath = [](const Operation& operation) {
+    // A disabled router has no datapath.
+    if (const auto* const update = std::get_if<Update>(&operation))
+      return update->table == "Logical_Router" && column(update->row, "enabled").as_bool() == false;
     const auto* const deletion = std::get_if<Delete>(&operation);
     return deletion != nullptr &&
            (deletion->table == "Logical_Switch" || deletion->table == "Logical_Router");

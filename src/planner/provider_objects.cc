@@ -46,30 +46,48 @@ Json settings_in(const ovsdb::Row* row) {
   return published ? Json::parse(published->text) : Json::object();
 }
 
-std::vector<Probe> store_probes() {
-  std::vector<Probe> probes;
-  for (const RowKind* kind : serve::Store::row_kinds())
-    probes.push_back({kCluster, resources::look_of(*kind)});
-  return probes;
+std::string short_digest(const std::string& text) {
+  return fmt::format("{:08x}", stable_number(text));
 }
 
-/// "switch ext": "203.0.113.0/24 via 203.0.113.1, external, settings 1a2b3c4d", and the version.
+/// "switch ext": "203.0.113.0/24 via 203.0.113.1, external, settings 1a2b3c4d". The other attributes are
+/// those that only an apply writes.
 State state_of(const Json& settings) {
   State state;
-  if (serve::flag(settings, serve::kAppliedKey))
-    state[resources::kProviderDefaults] = std::to_string(serve::number(settings, serve::kDefaultsKey));
-  for (const auto& [mark, network] : member(settings, "networks").items()) {
+  std::string details;
+  for (const auto& [mark, whole] : member(settings, "networks").items()) {
+    Json network = whole.is_object() ? whole : Json::object();
+    for (const char* key : {"id", "digest", "reserved"}) {
+      details += mark + serve::to_text(member(network, key));
+      network.erase(key);
+    }
     std::vector<std::string> parts;
     for (const Json& subnet : member(network, "subnets"))
       parts.push_back(serve::text(subnet, "cidr") + (member(subnet, "gateway_ip").is_null() ? "" : " via ") +
                       serve::text(subnet, "gateway_ip"));
     for (const char* key : {"shared", "external"})
       if (serve::flag(network, key)) parts.emplace_back(key);
-    parts.push_back(
-        fmt::format("settings {:08x}", stable_number(mark + serve::to_text(network)) & 0xffffffffU));
+    parts.push_back("settings " + short_digest(serve::to_text(network)));
     state["switch " + mark.substr(mark.find('/') + 1)] = join(parts, ", ");
   }
+  if (!serve::flag(settings, serve::kAppliedKey)) return state;
+  state[resources::kProviderDefaults] = std::to_string(serve::number(settings, serve::kDefaultsKey));
+  state["DHCP options, physical networks and addresses in use"] = short_digest(details);
   return state;
+}
+
+/// A busy server would fail the guards. It corrects what they would have caught, because the settings change.
+/// Only the record of an object cannot be computed again, so its guards stay.
+void add_without_guards(ovsdb::Transaction corrections, ovsdb::Transaction& to) {
+  std::set<std::optional<Uuid>> records;
+  for (const ovsdb::Operation& operation : corrections)
+    if (const auto* const update = std::get_if<ovsdb::Update>(&operation);
+        update != nullptr && column(update->row, "external_ids").find(serve::kRecordKey) != nullptr)
+      records.insert(rows::uuid_in(update->where));
+  for (ovsdb::Operation& operation : corrections)
+    if (const auto* const wait = std::get_if<ovsdb::Wait>(&operation);
+        wait == nullptr || records.contains(rows::uuid_in(wait->where)))
+      to.push_back(std::move(operation));
 }
 
 /// The live rows, with the changes that the provider's rows depend on.
@@ -128,12 +146,12 @@ struct RowsToFollow {
 class ProviderObjectsResource : public resources::Resource {
  public:
   ProviderObjectsResource(const resources::Context& context, const resources::Resources& others,
-                          Random& random)
+                          const Json& published, Random& random)
       : Resource(resources::provider_rows_id(context.desired.cluster.name), kCluster,
                  context.desired.provider.places.self) {
     if (const auto why = resources::why_unknown(context.facts, store_probes()))
       seen_ = Unknown{*why};
-    else if (const Result<> compared = compare(context, others, random); !compared)
+    else if (const Result<> compared = compare(context, others, published, random); !compared)
       seen_ = resources::Foreign{compared.error().text(), Reason::not_possible};
   }
 
@@ -154,21 +172,26 @@ class ProviderObjectsResource : public resources::Resource {
   }
 
  private:
-  Result<> compare(const resources::Context& context, const resources::Resources& others, Random& random) {
+  Result<> compare(const resources::Context& context, const resources::Resources& others,
+                   const Json& published, Random& random) {
     const Facts& facts = context.facts;
     const ovsdb::Row* const row = settings_row(facts);
-    const Json published = settings_in(row);
     if (row != nullptr) seen_ = state_of(published);
     RowsToFollow planned(context, others, random);
     needs_ = std::move(planned.needs);
-    KILN_TRY_ASSIGN(const serve::Settings own, provider_settings(context.desired, facts));
-    const Json next = serve::settings_for_apply(own, config::provider_networks(context.desired, true),
-                                                published, planned.switches(facts));
+    const Desired& desired = context.desired;
+    const bool has_table =
+        (desired.simulated_hosts ? *desired.simulated_hosts : desired).provider.is_configured();
+    Json keys = Json::parse(config::provider_networks(desired, true));
+    Json networks = std::exchange(keys["networks"], Json::object());
+    KILN_TRY_ASSIGN(const serve::Settings own, provider_settings(desired, facts, serve::to_text(keys)));
+    const Json next =
+        serve::settings_for_apply(own, std::move(networks), published, planned.switches(facts), has_table);
     wanted_ = state_of(next);
-    const PublishedSettings applied{
-        .text = serve::to_text(next),
-        .written = PublishedSettings::read(row).value_or(PublishedSettings()).written,
-        .is_from_server = false};
+    // Without the table, the keys are those of the servers, which may publish others.
+    PublishedSettings applied = PublishedSettings::read(row).value_or(PublishedSettings());
+    applied.text = serve::to_text(next);
+    applied.is_from_server = applied.is_from_server && !has_table;
     transaction_ = {applied.write(row)};
     if (resources::find_row(resources::rows_seen(facts, catalog::dns()), resources::api_sequence::row_uuid()))
       transaction_.emplace_back(
@@ -190,18 +213,14 @@ class ProviderObjectsResource : public resources::Resource {
   }
 
   Result<> add_corrections(const serve::Store& store) {
-    serve::Outcome<serve::Reconciliation> found = serve::reconcile(store);
+    serve::Outcome<serve::Reconciliation> found = serve::reconcile(store, true);
     if (!found) return fail(ErrorCode::failed, found.error().message);
     std::map<std::string, std::vector<std::string>> changes;
     for (const serve::Difference& one : found->differences)
       for (const std::string& change : one.changes) changes[one.subject()].push_back(change);
     objects_ = changes.size();
     for (const auto& [subject, lines] : changes) wanted_->emplace(subject, join(lines, "; "));
-    // No address is allocated, and other steps may add ports to these switches.
-    for (ovsdb::Operation& operation : found->transaction)
-      if (const auto* const wait = std::get_if<ovsdb::Wait>(&operation);
-          wait == nullptr || wait->columns != std::vector<std::string>{"ports"})
-        transaction_.push_back(std::move(operation));
+    add_without_guards(std::move(found->transaction), transaction_);
     return {};
   }
 
@@ -231,7 +250,7 @@ void add_provider_objects(const resources::Context& context, resources::Resource
   const bool is_upgrade = !serve::flag(published, serve::kAppliedKey) ||
                           serve::number(published, serve::kDefaultsKey) < kCurrentDefaults;
   if (is_responsible && !(is_upgrade && context.options.leaves_upgrades))
-    resources.push_back(std::make_unique<ProviderObjectsResource>(context, resources, random));
+    resources.push_back(std::make_unique<ProviderObjectsResource>(context, resources, published, random));
 }
 
 std::vector<Loss> stranded_addresses(const resources::Context& context, const network::Model& after) {
@@ -259,16 +278,31 @@ std::vector<Loss> stranded_addresses(const resources::Context& context, const ne
   return losses;
 }
 
-Result<serve::Settings> provider_settings(const Desired& desired, const Facts& facts) {
-  const auto published = PublishedSettings::read(settings_row(facts));
+Result<serve::Settings> provider_settings(const Desired& desired, const Facts& facts,
+                                          const std::string& networks) {
+  const auto published =
+      desired.provider.places.has("compat") ? std::nullopt : PublishedSettings::read(settings_row(facts));
   ProviderSpec provider = desired.provider;
   // `kiln serve --compat` may have set it.
-  if (published && !provider.places.has("compat")) provider.compat = published->compat();
+  if (published) provider.compat = published->compat();
   if (desired.mode() == Mode::sandbox) config::fit_to_sandbox(provider);
-  KILN_TRY_ASSIGN(serve::Settings settings,
-                  serve::Settings::from(provider, config::provider_networks(desired)));
+  KILN_TRY_ASSIGN(serve::Settings settings, serve::Settings::from(provider, networks));
   return published && !provider.is_configured() ? settings.with_shared(published->text).value_or(settings)
                                                 : settings;
+}
+
+bool only_upgrades_provider(const Change& change) {
+  return change.id.kind == resources::kProviderObjectsKind && change.touches(resources::kProviderDefaults) &&
+         std::ranges::none_of(change.attributes, [](const AttributeChange& one) {
+           return one.path.starts_with("switch ") && one.from && one.to;
+         });
+}
+
+std::vector<Probe> store_probes() {
+  std::vector<Probe> probes;
+  for (const RowKind* kind : serve::Store::row_kinds())
+    probes.push_back({kCluster, resources::look_of(*kind)});
+  return probes;
 }
 
 bool has_provider_rows(const Facts& facts) {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include <optional>
+#include <string>
 #include <vector>
 
 #include "base/error.h"
@@ -9,7 +9,6 @@
 #include "model/plan.h"
 #include "network/model.h"
 #include "resources/context.h"
-#include "resources/provider/published_settings.h"
 #include "rows/overlay.h"
 
 /// Kind `provider-objects/<cluster>`: what the network provider knows of the configured switches, and the
@@ -29,8 +28,14 @@ void add_provider_objects(const resources::Context& context, resources::Resource
 /// any setting, because the API cannot repair them. `after` has the planned rows.
 std::vector<Loss> stranded_addresses(const resources::Context& context, const network::Model& after);
 
-/// A configuration without [provider] has the keys that the servers have published.
-Result<serve::Settings> provider_settings(const Desired& desired, const Facts& facts);
+/// A configuration without [provider] has the keys that the servers have published. `networks` is the text of
+/// config::provider_networks().
+Result<serve::Settings> provider_settings(const Desired& desired, const Facts& facts,
+                                          const std::string& networks);
+/// True if the change only brings the settings and rows of an earlier release up to date.
+bool only_upgrades_provider(const Change& change);
+/// What fill_store() reads.
+std::vector<Probe> store_probes();
 /// Whether the facts have any row of the provider.
 bool has_provider_rows(const Facts& facts);
 void fill_store(serve::Store& store, const Facts& facts, const rows::Overlay& rows);

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "model/id.h"
-#include "resources/provider/published_settings.h"
 #include "rows/owner.h"
 
 namespace kiln::planner {
@@ -55,10 +54,6 @@ void restore_references(ovsdb::Row& row, const ovsdb::Row* then, const ovsdb::Ro
 Restore restore_api_rows(const ovsdb::Standalone& backup, const ovsdb::Tables& now) {
   std::set<Uuid> of_api = api_rows_in(backup.rows, now);
   of_api.merge(api_rows_in(now, backup.rows));
-  // The settings describe the configured switches, which stay as they are.
-  if (const Uuid settings = resources::PublishedSettings::row_uuid();
-      row_in_tables(now, "DNS", settings) != nullptr)
-    of_api.erase(settings);
   ovsdb::Standalone wanted = backup;
   wanted.rows = now;
   for (auto& [table, content] : wanted.rows)

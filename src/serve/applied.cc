@@ -95,23 +95,25 @@ std::string settings_for_server(const Settings& own, const std::optional<Publish
   return to_text(all);
 }
 
-Json settings_for_apply(const Settings& own, const std::string& networks, const Json& published,
-                        const std::map<Uuid, SwitchMarks>& switches) {
-  const Json configured = Json::parse(networks)["networks"];
+Json settings_for_apply(const Settings& own, Json configured, const Json& published,
+                        const std::map<Uuid, SwitchMarks>& switches, bool has_provider_table) {
+  // An interrupted apply may have renamed a switch already.
+  std::map<std::string, const Json*> by_id;
+  for (const Json& network : member(published, "networks")) by_id[text(network, "id")] = &network;
   Json all = Json::parse(own.shared);
-  all["networks"] = Json::object();
+  Json& networks = all["networks"] = Json::object();
   for (const auto& [uuid, marks] : switches) {
-    // An interrupted apply may have renamed the switch already.
-    Json earlier = member(member(published, "networks"), marks.before);
-    for (const Json& network : member(published, "networks"))
-      if (earlier.is_null() && text(network, "id") == uuid.text()) earlier = network;
+    const Json& earlier = by_id.contains(uuid.text()) ? *by_id.at(uuid.text())
+                                                      : member(member(published, "networks"), marks.before);
     if (configured.contains(marks.after)) {
-      Json& network = all["networks"][marks.after] = configured[marks.after];
+      Json& network = networks[marks.after] = std::move(configured[marks.after]);
       network["id"] = uuid.text();
+      if (!has_provider_table)
+        network.update({{"shared", flag(earlier, "shared")}, {"external", flag(earlier, "external")}});
       if (network.contains("subnets") && member(earlier, "subnets").is_array())
-        keep_subnet_ids(uuid, earlier["subnets"], network["subnets"]);
+        keep_subnet_ids(uuid, earlier.at("subnets"), network["subnets"]);
     } else if (!earlier.is_null()) {
-      all["networks"][marks.after] = std::move(earlier);
+      networks[marks.after] = earlier;
     }
   }
   all[kAppliedKey] = true;

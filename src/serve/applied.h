@@ -38,9 +38,10 @@ struct SwitchMarks {
   std::string before;
   std::string after;
 };
-/// The settings that an apply publishes. `networks` is the text of config::provider_networks(). A subnet
-/// keeps its id when its prefix grows or shrinks.
-Json settings_for_apply(const Settings& own, const std::string& networks, const Json& published,
-                        const std::map<Uuid, SwitchMarks>& switches);
+/// The settings that an apply publishes. `configured` has the networks of config::provider_networks(). A
+/// subnet keeps its id when its prefix grows or shrinks. Without [provider], a switch stays as shared as it
+/// is.
+Json settings_for_apply(const Settings& own, Json configured, const Json& published,
+                        const std::map<Uuid, SwitchMarks>& switches, bool has_provider_table);
 
 }  // namespace kiln::serve

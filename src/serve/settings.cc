@@ -13,7 +13,8 @@ namespace kiln::serve {
 namespace {
 
 DeclaredNetwork declared_network(const Json& network) {
-  DeclaredNetwork declared{.shared = flag(network, "shared"),
+  DeclaredNetwork declared{.id = text(network, "id"),
+                           .shared = flag(network, "shared"),
                            .external = flag(network, "external"),
                            .mtu = number(network, "mtu"),
                            .subnets = {},

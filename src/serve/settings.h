@@ -21,6 +21,7 @@ inline constexpr const char* kDefaultProject = "00000000000000000000000000000001
 
 /// What only the configuration knows about one of its switches.
 struct DeclaredNetwork {
+  std::string id;  ///< of the switch; only an apply states it
   bool shared = false;
   bool external = false;
   int mtu = 0;

@@ -39,8 +39,11 @@ bool has_other_settings(const Store& store) {
 Outcome<Answer> publish_settings(const Draft& draft, bool is_starting) {
   const Store& store = draft.store();
   const std::optional<PublishedSettings>& published = store.published();
-  if (published ? is_outdated(store) ||
-                      (!has_other_settings(store) && store.own_settings().written <= published->written)
+  // The apply has published this server's new files already. A node that missed it must know them for newer.
+  if (const std::int64_t written = store.own_settings().written;
+      published && !has_other_settings(store) && written > published->written)
+    return Answer{.response = {}, .transaction = {PublishedSettings::confirm(written)}};
+  if (published ? is_outdated(store) || !has_other_settings(store)
                 : !has_objects(store) && (!is_starting || store.settings().declared.empty()))
     return Answer{};
   return Answer{.response = {}, .transaction = {store.publication(true)}};

@@ -146,7 +146,7 @@ restart() {
   api 'api.create("routers", name="new", external_gateway_info={"network_id": named("networks", "ext")["id"]})'
   gateways_are sandbox
   run -7 apply
-  shows 'router/tenant loses its last working gateway*there is no chassis sandbxo'
+  shows 'works on sandbox, and would stop: there is no chassis sandbxo'
   run -4 kiln provider sync --auto-approve
   shows 'kiln provider sync --auto-approve*--allow-loss router/tenant'
   gateways_are sandbox
@@ -189,6 +189,81 @@ restart() {
   [[ $(subnets) == *10.0.0.0/23* ]]
   [ -n "$(ovn-nbctl get Logical_Switch_Port "$(api 'print(named("ports", "plain")["id"])')" dhcpv4_options | tr -d '[]')" ]
   kiln provider sync --check
+}
+
+# bats test_tags=extended
+@test "an apply succeeds while requests create and delete the ports that it changes" {
+  cloud
+  api '
+import os
+web, ports = named("networks", "web")["id"], []
+while not os.path.exists("stop"):
+    ports.append(api.create("ports", network_id=web, extra_dhcp_opts=[{"opt_name": "mtu", "opt_value": "1300"}]))
+    if len(ports) > 2: api.delete("ports", ports.pop(0)); open("busy", "w").close()' > client.log 2>&1 3>&- &
+  client=$!
+  servers+=("$client")
+  eventually 30 test -e busy
+  sed -i 's|10.0.0.0/24|10.0.0.0/23|' "$file"
+  run apply
+  touch stop
+  wait "$client"
+  ((status == 0))
+  eventually 30 kiln provider sync --check
+  [ "$(ovn-nbctl --bare --columns=cidr list DHCP_Options | grep -c 10.0.0.0/24)" = 0 ]
+}
+
+# bats test_tags=extended
+@test "a restore brings back the switches as the API knew them" {
+  cloud
+  before=$(subnets)
+  kiln backup --out first
+  sed -i 's/203.0.113.1"/203.0.113.11"/; s/"web"/"front"/; s/^\[switches.web\]/[switches.front]\nmoved = "web"/' "$file"
+  apply
+  kiln restore first/* --db nb --name cloud
+  restart
+  [ "$(next_hops)" = 203.0.113.1 ]
+  [ "$(subnets)" = "$before" ]
+}
+
+# bats test_tags=extended
+@test "a rollback holds although a deployed server has restarted meanwhile" {
+  cloud
+  printf '[switches.s]\nsubnet = "10.9.0.0/24"\nports = { p = {}, q = {} }\n[[checks]]\nfrom = "s/p"\nto = "s/q"\ntcp = 80\n' >> "$file"
+  printf '[safety]\non-failed-check = "rollback"\n' >> "$file"
+  apply
+  end_servers
+  sed -i 's/203.0.113.1"/203.0.113.11"/' "$file"
+  "$KILN" apply --auto-approve > apply.log 2>&1 3>&- &
+  applying=$!
+  servers+=("$applying")
+  ovn-nbctl --timeout 120 wait-until Logical_Router "$(ovn-nbctl --bare --columns=_uuid find Logical_Router 'static_routes!=[]')" \
+    "static_routes!=$(ovn-nbctl --bare --columns=_uuid list Logical_Router_Static_Route)"
+  kill -STOP "$applying"
+  ovn-nbctl acl-add s to-lport 1 tcp drop
+  provider_configuration > node.toml
+  echo '{"format": 1, "physnets": {}}' > networks.json
+  serve node.toml --networks networks.json
+  kill -CONT "$applying"
+  wait "$applying" || true
+  grep -q 'restoring the rows' apply.log
+  [ "$(next_hops)" = 203.0.113.1 ]
+  [[ $(subnets) == *'"203.0.113.1"'* ]]
+}
+
+# bats test_tags=extended
+@test "a renamed switch stays known if the rest of the apply waits, and shared if the applied file has no [provider]" {
+  cloud
+  cp "$file" server.toml
+  end_servers
+  serve server.toml
+  sed -i 's/"web"/"front"/; s/^\[switches.web\]/[switches.front]\nmoved = "web"/; s/\["sandbox"\]/["sandbxo"]/' "$file"
+  run -7 apply
+  member_port() { api "assert Client('alice').create('ports', network_id=named('networks', 'front')['id'])['fixed_ips']"; }
+  member_port
+  sed -i '/^\[provider\]/,/^\[southbound\]/{/^\[southbound\]/!d}' "$file"
+  run -0 apply
+  member_port
+  assert_converged
 }
 
 @test "destroy deletes the settings that only an apply has written" {

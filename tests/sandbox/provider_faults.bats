@@ -203,6 +203,10 @@ in_one_run() {
     for _ in {1..30}; do replace "$kind"; done
     northd_is_in_step
   done
+  disable_and_create() {
+    curl --silent --fail --request PUT "$api/v2.0/routers/$id" --json '{"router": {"admin_state_up": false}}' && create "$other" router
+  }
+  in_one_run disable_and_create
   # Sync deletes a switch that has the mark of an object which does not exist.
   ovn-nbctl ls-add stray -- set Logical_Switch stray 'external_ids:kiln-owner="@api:network/11111111-1111-4111-8111-111111111111"'
   sync_and_create() { kiln provider sync --auto-approve && curl --silent --fail "$api/v2.0/networks" --json '{"networks": [{}, {}]}'; }

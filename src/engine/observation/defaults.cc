@@ -17,6 +17,7 @@
 #include "network/filters.h"
 #include "ovsdb/value.h"
 #include "planner/planner.h"
+#include "planner/provider_objects.h"
 #include "resources/context.h"
 #include "resources/ids.h"
 #include "resources/nb/global_options.h"
@@ -25,7 +26,6 @@
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/placement.h"
 #include "resources/program_copy.h"
-#include "resources/provider/provider.h"
 #include "resources/resources.h"
 #include "resources/rows/owned.h"
 #include "rows/map_keys.h"
@@ -105,8 +105,7 @@ std::set<ResourceId> outdated_rows(const Plan& plan, const RunInput& desired, co
   std::set<ResourceId> rows;
   for (const Change& change : plan.changes)
     if (resources::only_deletes_leftover_flows(change) || resources::only_updates_files(change) ||
-        resources::only_replaces_build(change) ||
-        (change.id.kind == resources::kProviderObjectsKind && change.touches(resources::kProviderDefaults)))
+        resources::only_replaces_build(change) || planner::only_upgrades_provider(change))
       rows.insert(change.id);
   if (plan.changes.empty() || applied >= desired.newest_default) return rows;
   RunInput earlier = desired;

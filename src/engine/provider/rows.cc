@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "base/visible_text.h"
 #include "catalog/catalog.h"
+#include "config/provider_files.h"
 #include "engine/observation/cluster.h"
 #include "planner/provider_objects.h"
 #include "resources/nb/api_sequence.h"
@@ -22,13 +23,9 @@ namespace {
 
 namespace sequence = resources::api_sequence;
 
-const ovsdb::Row* record_row(const Facts& facts, const Uuid& uuid) {
-  const RowsSeen* const seen = resources::rows_seen(facts, catalog::dns());
-  return seen == nullptr || !seen->rows().contains(uuid) ? nullptr : &seen->rows().at(uuid);
-}
-
 void order_among_servers(ovsdb::Transaction& transaction, const Facts& facts) {
-  const ovsdb::Row* const row = record_row(facts, sequence::row_uuid());
+  const ovsdb::Row* const row =
+      resources::find_row(resources::rows_seen(facts, catalog::dns()), sequence::row_uuid());
   const std::string mark = "sync-" + hexadecimal(SystemRandom().bytes(8));
   if (row == nullptr) return transaction.push_back(sequence::create(mark));
   transaction.insert(transaction.begin(),
@@ -80,11 +77,11 @@ std::vector<Finding> as_troubles(const Desired& desired, const serve::Reconcilia
 
 Result<std::optional<serve::Reconciliation>> compare_provider_rows(const Desired& desired,
                                                                    const Facts& facts) {
-  for (const RowKind* kind : serve::Store::row_kinds())
-    if (const auto why = facts.unknown(kCluster, resources::look_of(*kind)))
-      return fail(ErrorCode::unreachable, *why);
+  if (const auto why = resources::why_unknown(facts, planner::store_probes()))
+    return fail(ErrorCode::unreachable, *why);
   if (!planner::has_provider_rows(facts)) return std::nullopt;
-  KILN_TRY_ASSIGN(serve::Settings settings, planner::provider_settings(desired, facts));
+  KILN_TRY_ASSIGN(serve::Settings settings,
+                  planner::provider_settings(desired, facts, config::provider_networks(desired)));
   serve::Store store(std::move(settings), serve::Store::Purpose::inspection);
   planner::fill_store(store, facts, resources::northbound_rows(facts));
   const bool has_other_keys = store.published() && store.published()->text != store.proposal();
@@ -132,10 +129,7 @@ bool needs_apply(const Desired& desired, const serve::Reconciliation& found) {
 
 Result<std::optional<serve::Reconciliation>> read_provider_differences(const RunInput& desired, Seams& seams,
                                                                        const Limits& limits) {
-  std::vector<Probe> probes;
-  for (const RowKind* kind : serve::Store::row_kinds())
-    probes.push_back({kCluster, resources::look_of(*kind)});
-  return compare_provider_rows(desired, observe(desired, probes, seams, limits));
+  return compare_provider_rows(desired, observe(desired, planner::store_probes(), seams, limits));
 }
 
 Result<> correct_provider_rows(const RunInput& desired, serve::Reconciliation found, bool only_these,

@@ -1,11 +1,14 @@
 #include "resources/provider/published_settings.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/number.h"
 #include "catalog/catalog.h"
 #include "model/id.h"
 #include "resources/ids.h"
+#include "resources/nb/rows.h"
 #include "rows/owner.h"
 
 namespace kiln::resources {
@@ -14,6 +17,7 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr const char* kSettingsKey = "kiln-api-settings";
+constexpr const char* kConfirmedKey = "kiln-api-confirmed";
 
 std::string compact_json(const Json& value) {
   return value.dump(-1, ' ', false, Json::error_handler_t::replace);
@@ -50,9 +54,17 @@ std::optional<PublishedSettings> PublishedSettings::read(const ovsdb::Row* row) 
   if (!record.is_object() || record["format"] != 1 || !record["written"].is_number_integer() ||
       !record["settings"].is_object())
     return std::nullopt;
-  return PublishedSettings{.text = compact_json(record.at("settings")),
-                           .written = record.at("written").get<std::int64_t>(),
-                           .is_from_server = record["from_server"] == true};
+  const auto confirmed =
+      number_in<std::int64_t>(ovsdb::column(*row, "external_ids").at(kConfirmedKey).value_or(""));
+  return PublishedSettings{
+      .text = compact_json(record.at("settings")),
+      .written = std::max(record.at("written").get<std::int64_t>(), confirmed.value_or(0)),
+      .is_from_server = record["from_server"] == true};
+}
+
+ovsdb::Operation PublishedSettings::confirm(std::int64_t written) {
+  return ovsdb::Mutate{catalog::dns().table, ovsdb::by_uuid(row_uuid()),
+                       set_record(kConfirmedKey, std::to_string(written))};
 }
 
 ovsdb::Operation PublishedSettings::write(const ovsdb::Row* row) const {

@@ -28,6 +28,8 @@ struct PublishedSettings {
   static Uuid row_uuid();
   /// Nothing if the row is null or damaged.
   static std::optional<PublishedSettings> read(const ovsdb::Row* row);
+  /// Raises `written` in a key of its own, so that a rollback can still restore the settings.
+  static ovsdb::Operation confirm(std::int64_t written);
   /// `row` is the current one, or null.
   ovsdb::Operation write(const ovsdb::Row* row) const;
 };

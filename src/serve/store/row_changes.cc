@@ -27,7 +27,8 @@ Result<ovsdb::Transaction> transaction_of_edits(const std::vector<rows::Edit>& e
 std::string row_label(const RowKind& kind, const Uuid& uuid, const ovsdb::Row& row) {
   for (const char* column : {"name", "chassis_name", "ip_prefix", "logical_ip", "cidr", "match"})
     if (const std::string label = text_in(row, column); !label.empty())
-      return fmt::format("{} `{}`", kind.called, label);
+      return fmt::format("{} `{}`{}{}", kind.called, label, row.contains("nexthop") ? " via " : "",
+                         text_in(row, "nexthop"));
   return fmt::format("{} {}", kind.called, uuid.text());
 }
 

@@ -278,10 +278,14 @@ void Store::index_declared_subnets(const Uuid& network) {
 
 const DeclaredNetwork* Store::declared(const Uuid& network) const {
   const std::string* const mark = rows::mark_of(columns_of(catalog::logical_switch(), network));
-  // The published settings lack a switch that an apply has just created.
-  for (const Settings* settings : {&settings_, &own_})
-    if (mark != nullptr && settings->declared.contains(*mark)) return &settings->declared.at(*mark);
-  return nullptr;
+  if (mark == nullptr || mark->starts_with(kApiOwner)) return nullptr;
+  if (const auto known = settings_.declared.find(*mark); known != settings_.declared.end())
+    return &known->second;
+  // An apply has renamed or created the switch, and has yet to publish that.
+  const std::string id = network.text();
+  for (const auto& [earlier, known] : settings_.declared)
+    if (known.id == id) return &known;
+  return own_.declared.contains(*mark) ? &own_.declared.at(*mark) : nullptr;
 }
 
 /// When subnets are merged or split, only one of them can keep its id.
