@@ -80,6 +80,13 @@ TEST_F(Ports, StayVirtualWithADeviceThatIsNoGuest) {
   EXPECT_EQ(parents_of(shared), "");
 }
 
+TEST_F(Ports, WithoutFixedIpsSendOnlyFromTheirPairs) {
+  Json attributes = pairs("10.0.0.100");
+  attributes.update({{"fixed_ips", Json::array()}, {"mac_address", "02:00:00:00:00:01"}});
+  EXPECT_THAT(cloud.column(kPorts, cloud.port(subnet, attributes), "port_security").as_strings(),
+              testing::UnorderedElementsAre("02:00:00:00:00:01 0.0.0.0", "02:00:00:00:00:01 10.0.0.100"));
+}
+
 TEST_F(Ports, TakeNeutronsSpellings) {
   Json attributes = pairs("10.0.1.50/24");
   attributes["mac_address"] = "FA-16-3E-00-00-01";

@@ -89,7 +89,7 @@ network::SubnetOptions announcements_of(Call& call, const Json& subnet) {
   if (servers.empty()) servers = call.settings.provider.defaults.dns_servers;
   std::erase_if(servers, [&](const std::string& server) { return server.contains(':') != cidr.address.v6; });
   // This is how a subnet asks for no resolver, not even the default.
-  if (call.settings.defaults >= kDhcpAsNeutronDefaults && !call.settings.is_ovirt)
+  if (call.settings.defaults >= kRowsLikeNeutrons && !call.settings.is_ovirt)
     std::erase(servers, cidr.address.v6 ? "::" : "0.0.0.0");
   // No port can have the address of the network.
   return {

@@ -99,7 +99,7 @@ std::optional<std::string> ovn_option_value(const std::string& value, catalog::D
   if (type == mac) return parse_mac(value).transform(mac_text);
   // OVN sends an address without quotes as four bytes, which a client reads as a name (RFC 2132, 9.4).
   if (const std::optional<Ip> ip = Ip::parse(value);
-      type == host && ip && !ip->v6 && defaults < kDhcpAsNeutronDefaults)
+      type == host && ip && !ip->v6 && defaults < kRowsLikeNeutrons)
     return ip->text();
   if (type == string || type == domains || type == host) {
     std::string content = unwrapped(value, '"', '"');

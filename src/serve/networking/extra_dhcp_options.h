@@ -8,8 +8,9 @@
 
 namespace kiln::serve {
 
-/// From this version of the rows, a TFTP server is always text, and the unspecified address is no resolver.
-inline constexpr int kDhcpAsNeutronDefaults = 5;
+/// From this version of the rows, a TFTP server is always text, the unspecified address is no resolver, and
+/// address pairs also restrict a port without fixed IPs.
+inline constexpr int kRowsLikeNeutrons = 5;
 
 /// The `extra_dhcp_opts` of a port for one IP version, as Neutron's OVN driver reads them.
 struct ExtraDhcpOptions {

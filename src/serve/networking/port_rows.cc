@@ -88,7 +88,12 @@ class HostPortRows {
   ovsdb::Value port_security() const {
     const bool is_guest = doc_.at("project_id") != network_.doc.at("project_id") &&
                           (!call_.settings.writes_like_ovirt() || flag(network_.doc, "shared"));
-    const bool is_any_ip = !is_guest && (addresses_.empty() || call_.settings.writes_like_ovirt());
+    const bool has_own_pair = call_.settings.defaults >= kRowsLikeNeutrons &&
+                              std::ranges::any_of(doc_.at("allowed_address_pairs"), [&](const Json& pair) {
+                                return text(pair, "mac_address") == mac();
+                              });
+    const bool is_any_ip =
+        !is_guest && ((addresses_.empty() && !has_own_pair) || call_.settings.writes_like_ovirt());
     std::vector<std::string> allowed;
     for (const Json& pair : doc_.at("allowed_address_pairs")) {
       const std::string& other = text(pair, "mac_address");

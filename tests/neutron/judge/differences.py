@@ -122,6 +122,15 @@ def ipv6_gateway(case):
 
 
 @listed("field")
+def updated_pool(case):
+    if case.request.route != "PUT subnetpools":
+        return False
+    if case.where.endswith("_prefixlen"):
+        return str(case.theirs) == case.ours
+    return case.where in ("subnetpool.address_scope_id", "subnetpool.default_quota") and (case.theirs, case.ours) == (ABSENT, None)
+
+
+@listed("field")
 def rule_spelling(case):
     match case.where.removeprefix("security_group_rule."), case.theirs, case.ours:
         case ("description", None, "") | ("protocol", "ipv6-icmp", "icmp"):
@@ -143,13 +152,17 @@ def binding(case):
 
 @listed("field")
 def port_status(case):
-    if case.where == "floatingip.port_details":
-        return differing_keys(case) == {"status"} and case.ours["status"] == "ACTIVE"
-    if case.where != "port.status":
+    if case.where == "floatingip.port_details" and differing_keys(case) == {"status"}:
+        port, status = case.ours, case.ours["status"]
+    elif case.where == "port.status":
+        port, status = case.subject, case.ours
+    else:
         return False
-    if case.ours == "ACTIVE":
-        return case.subject["admin_state_up"] and (case.subject["device_owner"] in (INTERFACE, GATEWAY) or case.cloud.has_guests)
-    return case.subject["device_owner"] == GATEWAY and not case.cloud.get("router", case.subject["device_id"]).get("admin_state_up")
+    if status == "ACTIVE":
+        return port["admin_state_up"] and (port["device_owner"] in (INTERFACE, GATEWAY) or case.cloud.has_guests)
+    if port["device_owner"] == GATEWAY:
+        return not case.cloud.get("router", port["device_id"]).get("admin_state_up")
+    return port["device_owner"] != INTERFACE and not (port["admin_state_up"] and case.cloud.has_guests)
 
 
 @listed("field")
