@@ -345,6 +345,7 @@ def error_status(case):
 
 # The faults that one request often has together, by its route.
 COINCIDING = {
+    "POST subnets": "SubnetPoolQuotaExceeded SubnetAllocationError",
     "PUT subnets": "GatewayIpInUse GatewayConflictWithAllocationPools",
     "(PUT|POST) ports": "PortSecurityPortHasSecurityGroup AddressPairAndPortSecurityRequired IpAddressAlreadyAllocated IpAddressInUse "
                         "IpAddressGenerationFailure PortSecurityAndIPRequiredForSecurityGroups",
@@ -362,6 +363,9 @@ def first_fault(case):
     errors = {case.theirs.error, case.ours.error}
     if case.where == "PUT ports" and "associated to a floating ip" in case.theirs.message:
         return case.ours.error in ("IpAddressInUse", "IpAddressGenerationFailure")
+    if case.ours.error == "NetworkSubnetPoolAffinityError":
+        subnets = case.cloud.all("subnet", network_id=case.request.given["network_id"])
+        return both_refuse(case) and any(subnet["subnetpool_id"] for subnet in subnets)
     return any(re.fullmatch(route, case.where) and errors <= set(faults.split()) for route, faults in COINCIDING.items())
 
 
@@ -386,6 +390,19 @@ def dhcp_without_rule(case):
              for rule in case.cloud.all("security_group_rule", security_group_id=group, direction="egress", ethertype=ethertype)]
     return ethertype and case.theirs == ABSENT and case.subject["port_security_enabled"] and not any(
         not rule["protocol"] and not rule["remote_group_id"] and (rule["remote_ip_prefix"] or "/0").endswith("/0") for rule in rules)
+
+
+@listed("setting")
+def new_stateless_subnet(case):
+    return case.where.startswith("dhcp6 option") and case.theirs == ABSENT and any(
+        subnet["ipv6_address_mode"] == "dhcpv6-stateless" and subnet["created_at"] >= case.subject["created_at"]
+        for subnet in subnets_of(case, case.subject, 6))
+
+
+@listed("setting")
+def boot_server(case):
+    servers = [option["opt_value"] for option in case.subject["extra_dhcp_opts"] if option["opt_name"] == "server-ip-address"]
+    return (case.where, case.theirs) == ("dhcp option 150", ABSENT) and [case.ours] == [ip_address(one).packed.hex() for one in servers]
 
 
 @listed("setting")
