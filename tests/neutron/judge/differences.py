@@ -242,6 +242,11 @@ def foreign_objects(case):
 
 
 @listed("status")
+def foreign_subnet(case):
+    return case.where.endswith(" ports") and case.theirs.error == "SubnetNotFound" and "is on another network" in case.ours.message
+
+
+@listed("status")
 def router_on_shared_network(case):
     network = network_of(case, case.cloud.get("port", case.request.given.get("port_id")))
     return only_neutron_accepts(case, "PUT routers/add_router_interface", "PolicyNotAuthorized") and not is_callers(case, network)
