@@ -166,6 +166,12 @@ def port_status(case):
 
 
 @listed("field")
+def disabled_router(case):
+    states = (case.subject, case.cloud.get("router", case.subject.get("id")))
+    return case.where == "router.status" and case.ours in ("BUILD", "ERROR") and any(one.get("admin_state_up") is False for one in states)
+
+
+@listed("field")
 def floating_ip_status(case):
     if case.where != "floatingip.status":
         return False

@@ -45,6 +45,8 @@ class Replay:
         ours = self.provider.ask(dataclasses.replace(theirs, path=path, body=body))
         if theirs.succeeded and ours.succeeded:
             self.names.learn(theirs.answer, ours.answer)
+            if theirs.route in ("POST routers", "PUT routers"):  # statuses depend on the chassis of a gateway
+                self.provider.sandbox.settle()
         return dataclasses.replace(theirs, status=ours.status, answer=self.names.to_neutron(ours.answer))
 
     def judge(self, position, cases):
