@@ -22,6 +22,7 @@
 #include "model/row.h"
 #include "model/spec.h"
 #include "network/filters.h"
+#include "network/host_settings.h"
 #include "network/model.h"
 #include "network/ports.h"
 #include "network/recipes/security_acls.h"
@@ -122,21 +123,20 @@ void warn_of_missing_gateways(const resources::Context& context, Examination& fo
     if (on.manager() != network::Manager::provider || !model.localnets_of(on).empty()) continue;
     std::set<Ip> held;
     std::vector<std::vector<Ip>> interfaces;
-    std::set<std::pair<std::string, std::string>> announced;
+    std::set<std::pair<std::string, std::optional<Ip>>> announced;
     for (const network::Row& port : model.children(on, catalog::logical_switch_port())) {
       const std::vector<Ip> addresses = provider_addresses_of(port);
       held.insert(addresses.begin(), addresses.end());
       if (port.text("type") == "router") interfaces.push_back(addresses);
       if (const network::Row* const dhcp = model.reference(port, "dhcpv4-options"))
-        announced.emplace(dhcp->text("cidr"), dhcp->option("router"));
+        announced.emplace(dhcp->text("cidr"), network::dhcp_offer(*dhcp).router);
     }
-    for (const auto& [cidr, router] : announced) {
+    for (const auto& [cidr, gateway] : announced) {
       const Prefix subnet = Prefix::parse(cidr).value_or(Prefix{});
       const auto is_attached = [&](const std::vector<Ip>& own) {
         return own.empty() || std::ranges::any_of(own, [&](const Ip& ip) { return subnet.contains(ip); });
       };
-      if (const auto gateway = Ip::parse(router);
-          gateway && !held.contains(*gateway) && std::ranges::any_of(interfaces, is_attached))
+      if (gateway && !held.contains(*gateway) && std::ranges::any_of(interfaces, is_attached))
         found.warn(visible_text(health::provider_subject(on)),
                    "subnet " + subnet.text() + " has a router, but no port has the gateway " +
                        gateway->text() + " that DHCP announces",

@@ -271,6 +271,10 @@ std::vector<Span> check_planned_rows(const resources::Context& context, const Pl
   std::set<std::pair<const Row*, std::string>> reported;
   for (const RowFinding& finding : after.findings) {
     const bool is_new = !earlier.has(finding);
+    // A route that the plan creates for the provider has no next hop to lose.
+    if (const Row* route = finding.prerequisite; route != nullptr && finding.slug == "port-loses-gateway" &&
+                                                 before.model.find(*route->kind, route->uuid) == nullptr)
+      continue;
     std::optional<Finding> trouble = as_trouble(finding, desired);
     if (!trouble || (is_new && configured_row(finding) == nullptr) ||
         (is_new && finding.slug.starts_with("duplicate-") && finding.key != "name")) {

@@ -48,6 +48,23 @@ bool has_main_row(const Store& store, const Draft::Id& owner) {
          (owner.first == Type::port && !store.named(kind, owner.second).empty());
 }
 
+/// `ovsdb-client restore` gives all rows new UUIDs. Their objects then seem deleted, but no record may be
+/// lost.
+std::optional<Difference> renumbered_object(const Store& store) {
+  for (const Type type : {Type::network, Type::subnet, Type::router, Type::security_group})
+    for (const Resource& resource = resource_of(type);
+         const Uuid& uuid : store.marked_with_prefix(resource.kind, mark_for(type, "")))
+      if (const std::optional<Json> record = read_record(type, *store.row(resource.kind, uuid));
+          record && Uuid::parse(text(*record, "id")) && !has_main_row(store, {type, text(*record, "id")}))
+        return Difference{resource.one,
+                          text(*record, "id"),
+                          text(*record, "name"),
+                          {},
+                          "its row has another UUID than its id, so no row of the provider is corrected; "
+                          "restore the backup with `kiln restore`"};
+  return std::nullopt;
+}
+
 /// oVirt's provider may have deleted the localnet port, or someone else by mistake.
 bool forgets_physnet(const Store& store, const Object& network) {
   constexpr const char* kPhysnet = "provider:physical_network";
@@ -62,6 +79,8 @@ class Reconciler {
       : store_(store), is_unattended_(is_unattended), plan_(store) {}
 
   Outcome<Reconciliation> run() && {
+    if (std::optional<Difference> object = renumbered_object(store_))
+      return Reconciliation{.differences = {std::move(*object)}, .transaction = {}};
     for (const Draft::Id& owner : all_owners(store_)) compare(owner);
     for (const auto& [uuid, name] : closed_groups(store_)) compare({Type::security_group, name});
     KILN_TRY_ASSIGN(ovsdb::Transaction transaction, std::move(plan_).transaction());

@@ -266,6 +266,30 @@ while not os.path.exists("stop"):
   assert_converged
 }
 
+# bats test_tags=extended
+@test "an apply may give a router of the API its missing default route" {
+  cloud
+  end_servers
+  ovn-nbctl lr-route-del "$(ovn-nbctl --bare --columns=_uuid find Logical_Router 'static_routes!=[]')"
+  sed -i 's/^router = "edge"/&\nmtu = 1380/' "$file"
+  run -0 apply
+  [ "$(next_hops)" = 203.0.113.1 ]
+}
+
+# bats test_tags=extended
+@test "no repair deletes the records of objects whose rows have new UUIDs" {
+  cloud
+  end_servers
+  ovsdb-client backup "$OVN_NB_DB" > nb.backup
+  ovsdb-client restore "$OVN_NB_DB" < nb.backup
+  rows() { ovn-nbctl list NAT -- list DHCP_Options -- list ACL -- --columns=name,ports list Port_Group; }
+  before=$(rows)
+  serve
+  grep 'cannot correct.*another UUID' "$log"
+  run -1 kiln provider sync --auto-approve
+  [ "$(rows)" = "$before" ]
+}
+
 @test "destroy deletes the settings that only an apply has written" {
   existing_ovn
   { provider_configuration; printf '[switches.web]\nsubnet = "10.0.0.0/24"\n'; } > "$file"

@@ -131,7 +131,7 @@ void check_translations(Report& report, const Row& router) {
 
 /// `networks` are those of the routers on the port's switch. Without `gateway`, any router with `ip` will do.
 void check_gateway_of(Report& report, const Row& port, const Ip& ip, const std::optional<Ip>& gateway,
-                      const std::vector<Prefix>& networks, const std::string& about) {
+                      const std::vector<Prefix>& networks, const Row* route = nullptr) {
   const auto serves = [&](const Prefix& own) {
     return own.contains(ip) && own.address == gateway.value_or(own.address);
   };
@@ -141,9 +141,10 @@ void check_gateway_of(Report& report, const Row& port, const Ip& ip, const std::
                    fmt::format("port `{}` of the provider would lose its gateway: no router "
                                "on switch `{}` would have a network with {}",
                                port.label(), port.parent->label(), ip.text()));
-  finding.about(about)
+  finding.about(ip.text())
       .note("the switch is defined here", *port.parent, "subnet")
       .advise("delete the port through the API first, or keep the subnet and its router");
+  finding.prerequisite = route;
   // Its gateway may be a physical router.
   if (!gateway && !report.model.localnets_of(*port.parent).empty()) finding.severity = Health::warn;
 }
@@ -172,8 +173,7 @@ void check_provider_ports(Report& report, const Row& on, const std::vector<Prefi
     const std::vector<Ip> of_guest = is_host_port(port) ? ips_of(port) : std::vector<Ip>();
     for (const Ip& ip : of_guest) {
       const Row* dhcp = ip.v6 ? nullptr : report.model.reference(port, "dhcpv4-options");
-      check_gateway_of(report, port, ip, Ip::parse(dhcp == nullptr ? "" : dhcp->option("router")), networks,
-                       ip.text());
+      check_gateway_of(report, port, ip, Ip::parse(dhcp == nullptr ? "" : dhcp->option("router")), networks);
     }
     if (is_reported || (has_gateway_row && !of_guest.empty())) continue;
     is_reported = std::ranges::any_of(of_guest.empty() ? allocated_ips(port) : of_guest,
@@ -181,13 +181,12 @@ void check_provider_ports(Report& report, const Row& on, const std::vector<Prefi
   }
 }
 
-/// The finding is about the route, so a next hop outside OVN may be replaced by another.
 void check_next_hops(Report& report, const Link& link, const std::vector<Prefix>& networks) {
   const std::vector<Prefix> own = networks_of(*link.router_port);
   for (const Row& route : report.model.children(link.router(), catalog::static_route()))
     if (const auto hop = Ip::parse(route.text("nexthop"));
         hop && std::ranges::any_of(own, [&](const Prefix& one) { return one.contains(*hop); }))
-      check_gateway_of(report, *link.switch_port, *hop, hop, networks, route.text("ip-prefix"));
+      check_gateway_of(report, *link.switch_port, *hop, hop, networks, &route);
 }
 
 RowFinding& report_same_name(Report& report, const Row& first, const Row& second, const std::string& why) {
