@@ -4,6 +4,8 @@
 #include <set>
 #include <utility>
 
+#include "ovsdb/optional_row.h"
+
 namespace kiln::ovsdb {
 namespace {
 
@@ -118,8 +120,10 @@ std::string place_of(std::size_t index, const Transaction& transaction) {
 std::string missed_row(const Transaction& transaction, const std::vector<OperationResult>& results) {
   for (std::size_t at = 0; at < std::min(transaction.size(), results.size()); ++at) {
     const auto* mutate = std::get_if<Mutate>(&transaction[at]);
-    bool misses = results[at].count == 0 &&
-                  (std::holds_alternative<Update>(transaction[at]) || (mutate && needs_row(*mutate)));
+    const auto* update = std::get_if<Update>(&transaction[at]);
+    bool misses =
+        results[at].count == 0 && ((update && !is_row_optional(update->where)) ||
+                                   (mutate && needs_row(*mutate) && !is_row_optional(mutate->where)));
     for (std::size_t other = 0; misses && mutate && other < std::min(transaction.size(), results.size());
          ++other)
       misses = results[other].count == 0 || !are_alternatives(*mutate, transaction[other]);

@@ -19,6 +19,7 @@
 #include "config/provider_files.h"
 #include "model/bgp.h"
 #include "network/ports.h"
+#include "ovsdb/optional_row.h"
 #include "planner/changes.h"
 #include "resources/nb/api_sequence.h"
 #include "resources/nb/rows.h"
@@ -84,10 +85,12 @@ void add_without_guards(ovsdb::Transaction corrections, ovsdb::Transaction& to) 
     if (const auto* const update = std::get_if<ovsdb::Update>(&operation);
         update != nullptr && column(update->row, "external_ids").find(serve::kRecordKey) != nullptr)
       records.insert(rows::uuid_in(update->where));
-  for (ovsdb::Operation& operation : corrections)
+  for (ovsdb::Operation& operation : corrections) {
+    ovsdb::make_row_optional(operation);
     if (const auto* const wait = std::get_if<ovsdb::Wait>(&operation);
         wait == nullptr || records.contains(rows::uuid_in(wait->where)))
       to.push_back(std::move(operation));
+  }
 }
 
 /// The live rows, with the changes that the provider's rows depend on.

@@ -237,7 +237,7 @@ TEST(Kinds, each_makes_resources_of_its_name_and_says_what_they_are) {
   for (const Kind& kind : kinds()) {
     Resources made;
     kind.make({bench.desired, bench.placement, bench.facts}, made);
-    EXPECT_FALSE(made.empty()) << kind.name;
+    EXPECT_EQ(made.empty(), kind.name == "provider-objects") << kind.name;  // the planner adds that one
     for (const auto& resource : made) EXPECT_EQ(resource->id().kind, kind.name);
     for (const std::string& text : {kind.ids, kind.what, kind.from, kind.holds}) EXPECT_NE(text, "");
   }

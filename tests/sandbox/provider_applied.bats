@@ -226,28 +226,20 @@ while not os.path.exists("stop"):
 }
 
 # bats test_tags=extended
-@test "a rollback holds although a deployed server has restarted meanwhile" {
+@test "a deployed server leaves the applied settings for a rollback, and one that missed the apply does not undo it" {
   cloud
-  printf '[switches.s]\nsubnet = "10.9.0.0/24"\nports = { p = {}, q = {} }\n[[checks]]\nfrom = "s/p"\nto = "s/q"\ntcp = 80\n' >> "$file"
-  printf '[safety]\non-failed-check = "rollback"\n' >> "$file"
-  apply
   end_servers
-  sed -i 's/203.0.113.1"/203.0.113.11"/' "$file"
-  "$KILN" apply --auto-approve > apply.log 2>&1 3>&- &
-  applying=$!
-  servers+=("$applying")
-  ovn-nbctl --timeout 120 wait-until Logical_Router "$(ovn-nbctl --bare --columns=_uuid find Logical_Router 'static_routes!=[]')" \
-    "static_routes!=$(ovn-nbctl --bare --columns=_uuid list Logical_Router_Static_Route)"
-  kill -STOP "$applying"
-  ovn-nbctl acl-add s to-lport 1 tcp drop
-  provider_configuration > node.toml
+  provider_configuration > new.toml
+  provider_configuration 'defaults.dns-servers = ["192.0.2.53"]' > old.toml
   echo '{"format": 1, "physnets": {}}' > networks.json
-  serve node.toml --networks networks.json
-  kill -CONT "$applying"
-  wait "$applying" || true
-  grep -q 'restoring the rows' apply.log
-  [ "$(next_hops)" = 203.0.113.1 ]
-  [[ $(subnets) == *'"203.0.113.1"'* ]]
+  touch -d '1 hour ago' old.toml networks.json
+  settings() { ovn-nbctl get DNS "$(ovn-nbctl --bare --columns=_uuid find DNS 'external_ids:kiln-owner="@api:settings/1"')" external_ids:kiln-api-settings; }
+  applied=$(settings)
+  serve new.toml --networks networks.json
+  [ "$(settings)" = "$applied" ]
+  serve old.toml --networks networks.json
+  grep 'the other servers have a newer configuration' "$log"
+  [ "$(settings)" = "$applied" ]
 }
 
 # bats test_tags=extended

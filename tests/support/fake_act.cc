@@ -168,6 +168,8 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
     Result<Outcome> operator()(const DisarmGuard&) const { return (*this)(RemoveFile{kGuardPath}); }
     Result<Outcome> operator()(const RollBack&) const { return (*this)(RemoveFile{kGuardPath}); }
     Result<Outcome> operator()(const SetMode& act) const {
+      if (act.path.ends_with("/ld.so") && host.files.contains(act.path))
+        return Outcome{};  // no look shows it
       return fail(ErrorCode::failed, "the fake knows no " + describe(act));
     }
     Result<Outcome> operator()(const LinkCertificate& act) const {

@@ -1,5 +1,6 @@
 """A site on which `kiln serve` runs, with guests on ports of its API."""
 import re
+import shutil
 import signal
 from contextlib import ExitStack
 
@@ -52,6 +53,14 @@ class ApiSite(GuestSite):
         # It logs a reload before it writes rows, and starts the next one afterwards.
         self.api.server.send_signal(signal.SIGHUP)
         wait_for(lambda: reloads() > count + 1, "the server to finish its reload")
+
+    def back_up(self):
+        shutil.rmtree(self.bed.directory / "backup", ignore_errors=True)
+        self.bed.kiln("backup", "--out", "backup")
+
+    def restore(self):
+        backup, = (self.bed.directory / "backup").iterdir()
+        return self.bed.kiln("restore", str(backup), "--db", "nb", "--name", "soak").stdout
 
     def list(self, collection):
         return self.api.request("GET", collection)[collection]

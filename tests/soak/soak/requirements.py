@@ -9,6 +9,7 @@ from .tree import at, differences, dotted, references, walk
 
 APPLIED, UNHEALTHY, INVALID, REFUSED, INCOMPLETE = 0, 1, 3, 4, 7
 SAVES = ("save", "save-and-restart")
+RESTORE = "restore"
 TABLES = {("switches", "ports"): "Logical_Switch_Port", ("switches",): "Logical_Switch", ("routers",): "Logical_Router",
           ("security-groups",): "Port_Group", ("port-groups",): "Port_Group", ("load-balancers",): "Load_Balancer"}
 
@@ -27,7 +28,7 @@ class Apply:
     before: State
     after: State
     healthy: dict  # `works` before the first edit that has not been reverted yet
-    kind: str  # of the edit, `revert`, or one of SAVES
+    kind: str  # of the edit, `revert`, RESTORE, or one of SAVES
     allowed: list[str]  # the subjects of --allow-loss
     plan: dict
     code: int | None
@@ -57,7 +58,7 @@ class Apply:
 
 def violations(apply):
     """Returns (requirement, details) for each requirement that the apply violates."""
-    requirements = REQUIREMENTS_OF_SAVE if apply.kind in SAVES else REQUIREMENTS
+    requirements = REQUIREMENTS_OF_SAVE if apply.kind in SAVES else [restore_undone] if apply.kind == RESTORE else REQUIREMENTS
     return [(requirement.__name__.replace("_", "-"), details) for requirement in requirements if (details := requirement(apply))]
 
 
@@ -212,6 +213,16 @@ def address_without_subnet(apply):
     return sorted(stranded_addresses(apply.after.view) - stranded_addresses(apply.before.view))
 
 
+def revert_is_invalid(apply):
+    """With a provider, no error about the API's objects may keep a configuration that worked from coming back."""
+    return ["apply exited with 3"] if apply.kind == "revert" and apply.before.view and apply.code == INVALID else []
+
+
+def restore_undone(restore):
+    """`before` is the state of the backup."""
+    return save_stopped_connection(restore) + save_changed_view(restore)
+
+
 def save_stopped_connection(save):
     return [str(change) for change in save.changes if not change.opened]
 
@@ -232,4 +243,4 @@ def save_changed_view(save):
 
 REQUIREMENTS_OF_SAVE = [save_stopped_connection, save_changed_view]
 REQUIREMENTS = [unannounced_change, protected_object_changed, refusal_changed_rows, wrong_exit_code, loss_of_harmless_edit,
-                next_plan_not_empty, address_without_subnet]
+                next_plan_not_empty, address_without_subnet, revert_is_invalid]

@@ -13,7 +13,7 @@ from .edits import edit, without_moved
 from .guest_site import GuestSite, read_schema
 from .networks import OUTSIDE, generate
 from .probes import measure, probes_of
-from .requirements import APPLIED, INVALID, REFUSED, SAVES, Apply, State, violations
+from .requirements import APPLIED, INVALID, REFUSED, RESTORE, SAVES, Apply, State, violations
 from .topology import Topology
 from .values import Schema
 
@@ -22,6 +22,7 @@ DELAYED_KEYS = ("health-check", "bfd", "selection-fields", "qos")
 INVALID_APPLIES = 3  # for each seed
 # With a provider, the shares of edits after which the server restarts, and of those that are never applied.
 RESTARTED, UNAPPLIED = 0.4, 0.2
+RESTORED_EVERY = 2  # edits, if they are reverted
 
 
 def has_delayed_key(configuration):
@@ -46,6 +47,7 @@ class Session:
             raise AssertionError(f"the start network is not sound: {broken}")
         if self.network.api:
             self.require_api_traffic()
+            self.site.back_up()
 
     def require_api_traffic(self):
         """Without these connections, no edit of the external network could be seen to do harm."""
@@ -149,6 +151,18 @@ class Session:
         new = [probe for probe in probes_of(state.topology) if probe not in state.works]
         works = state.works | (measure(self.site, state.topology, new, {}) if new else {})
         self.state = self.healthy = replace(state, configuration=without_moved(state.configuration), works=works)
+        if self.network.api:
+            self.site.back_up()
+
+    def restore(self, name):
+        """Restores the backup of the healthy state, and restarts the server on its configuration."""
+        self.tally.counts[RESTORE] += 1
+        self.save(name, RESTORE, with_safety(self.healthy.configuration))
+        output = self.site.restore()
+        self.site.start_server()
+        self.state = self.observe(self.healthy.configuration, self.healthy.works)
+        record = Apply(self.healthy, self.state, self.healthy.works, RESTORE, [], {}, None, None)
+        self.judge(f"{name}-restore", RESTORE, record, output + self.site.server_log())
 
     def revert(self, name):
         """Returns to the healthy state. Starts again if a revert cannot do that, as when it deletes a protected object."""
@@ -192,6 +206,8 @@ class Session:
             if can_stay and not any(each.changes or each.losses() for each in applies) and choice < 0.8:
                 self.keep()
             elif not (can_stay and choice > 0.85):  # otherwise the next edit meets a network that may be broken
+                if self.network.api and number % RESTORED_EVERY == 0:
+                    self.restore(f"{prefix}-edit{number}")
                 self.revert(f"{prefix}-edit{number}")
 
     def count(self, kind, applies):
