@@ -169,7 +169,7 @@ Result<Outcome> FakeCluster::perform(const HostName& name, const Action& action)
     Result<Outcome> operator()(const RollBack&) const { return (*this)(RemoveFile{kGuardPath}); }
     Result<Outcome> operator()(const SetMode& act) const {
       if (act.path.ends_with("/ld.so") && host.files.contains(act.path))
-        return Outcome{};  // no look shows it
+        return write(host, act.path, std::string(host.files.at(act.path).content), act.mode);
       return fail(ErrorCode::failed, "the fake knows no " + describe(act));
     }
     Result<Outcome> operator()(const LinkCertificate& act) const {
