@@ -42,7 +42,7 @@ inline Result<std::optional<Operation>> recompute_for(const Transaction& transac
   const std::string marked = version.substr(0, version.find('+')) + '+' + SystemRandom().uuid().text();
   return Mutate{"NB_Global",
                 {},
-                {{"options", "delete", key}, {"options", "insert", Value::strings(TextMap{{key, marked}})}}};
+                {{"options", "delete", key}, {"options", "insert", Value::string_map({{key, marked}})}}};
 }
 
 }  // namespace kiln::ovsdb

@@ -218,6 +218,9 @@ class ProviderObjectsResource : public resources::Resource {
   Result<> add_corrections(const serve::Store& store) {
     serve::Outcome<serve::Reconciliation> found = serve::reconcile(store, true);
     if (!found) return fail(ErrorCode::failed, found.error().message);
+    if (found->is_blocked)
+      return fail(ErrorCode::failed,
+                  found->differences.front().subject() + ": " + found->differences.front().obstacle);
     std::map<std::string, std::vector<std::string>> changes;
     for (const serve::Difference& one : found->differences)
       for (const std::string& change : one.changes) changes[one.subject()].push_back(change);

@@ -67,10 +67,10 @@ std::optional<Difference> renumbered_object(const Store& store) {
 
 /// oVirt's provider may have deleted the localnet port, or someone else by mistake.
 bool forgets_physnet(const Store& store, const Object& network) {
-  constexpr const char* kPhysnet = "provider:physical_network";
+  constexpr const char* kAttribute = "provider:physical_network";
   const std::optional<Json> record =
       read_record(Type::network, store.columns_of(catalog::logical_switch(), network.row));
-  return record && !member(*record, kPhysnet).is_null() && member(network.doc, kPhysnet).is_null();
+  return record && !member(*record, kAttribute).is_null() && member(network.doc, kAttribute).is_null();
 }
 
 class Reconciler {
@@ -80,7 +80,7 @@ class Reconciler {
 
   Outcome<Reconciliation> run() && {
     if (std::optional<Difference> object = renumbered_object(store_))
-      return Reconciliation{.differences = {std::move(*object)}, .transaction = {}};
+      return Reconciliation{.differences = {std::move(*object)}, .transaction = {}, .is_blocked = true};
     for (const Draft::Id& owner : all_owners(store_)) compare(owner);
     for (const auto& [uuid, name] : closed_groups(store_)) compare({Type::security_group, name});
     KILN_TRY_ASSIGN(ovsdb::Transaction transaction, std::move(plan_).transaction());

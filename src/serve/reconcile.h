@@ -28,6 +28,7 @@ struct Reconciliation {
   std::vector<Difference> differences;
   ovsdb::Transaction transaction;  ///< empty if nothing can be corrected
   bool replaces_settings = false;  ///< the servers write rows by another configuration
+  bool is_blocked = false;         ///< the only difference says why no row can be corrected
 };
 
 /// The objects of oVirt's provider that were never changed have no record, so their rows cannot differ. An

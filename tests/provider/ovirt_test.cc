@@ -147,12 +147,14 @@ struct OvirtRows : Ovirt {
     return {};
   }
   Edit set(const char* table, const Uuid& uuid, const ovsdb::Row& columns) {
+    // NOLINTNEXTLINE(bugprone-exception-escape): moving the lambda copies its constant captures
     return [=, this] { cloud.set(table, uuid, columns); };
   }
   Edit set_id(const char* table, const Json& object, const char* key, const std::string& value) {
     return [=, this] { cloud.set_key(table, Cloud::uuid_of(object), "external_ids", key, value); };
   }
   Edit mutate(const char* table, const Uuid& uuid, const ovsdb::Mutation& mutation) {
+    // NOLINTNEXTLINE(bugprone-exception-escape): as above
     return [=, this] { cloud.commit({ovsdb::Mutate{table, ovsdb::by_uuid(uuid), {mutation}}}); };
   }
   Edit remove_id(const char* table, const Json& object, const char* key) {

@@ -213,14 +213,16 @@ while not os.path.exists("stop"):
 }
 
 # bats test_tags=extended
-@test "a restore brings back the switches as the API knew them" {
+@test "a restore brings back the switches as the API knew them, and the server keeps its keys" {
   cloud
   before=$(subnets)
   kiln backup --out first
   sed -i 's/203.0.113.1"/203.0.113.11"/; s/"web"/"front"/; s/^\[switches.web\]/[switches.front]\nmoved = "web"/' "$file"
   apply
+  save 's/^gateway-nodes = .*/&\ndefaults.dns-servers = ["192.0.2.53"]/'
   kiln restore first/* --db nb --name cloud
-  restart
+  has_resolver() { ovn-nbctl --bare --columns=options find DHCP_Options cidr=10.1.0.0/24 | grep -q 192.0.2.53; }
+  eventually 60 has_resolver
   [ "$(next_hops)" = 203.0.113.1 ]
   [ "$(subnets)" = "$before" ]
 }
@@ -280,6 +282,9 @@ while not os.path.exists("stop"):
   grep 'cannot correct.*another UUID' "$log"
   run -1 kiln provider sync --auto-approve
   [ "$(rows)" = "$before" ]
+  sed -i 's/203.0.113.1"/203.0.113.11"/' "$file"
+  run kiln plan
+  shows 'Deferred*provider-objects/cloud*another UUID'
 }
 
 @test "destroy deletes the settings that only an apply has written" {

@@ -7,6 +7,7 @@
 #include "planner/restore_api.h"
 #include "planner/restore_owned.h"
 #include "resources/daemon_status.h"
+#include "resources/provider/published_settings.h"
 
 namespace kiln::engine {
 namespace {
@@ -83,6 +84,21 @@ Result<planner::Restore> restore_shared(const Desired& desired, const ovsdb::Sta
   return own;
 }
 
+/// The provider's servers replace the keys of [provider] in settings that seem to be another server's. They
+/// keep what those say of the switches.
+void leave_keys_to_servers(ovsdb::Tables& then, const ovsdb::Tables& now) {
+  using resources::PublishedSettings;
+  const Uuid uuid = PublishedSettings::row_uuid();
+  if (!then.contains("DNS") || !then["DNS"].contains(uuid)) return;
+  ovsdb::Row& row = then["DNS"][uuid];
+  std::optional<PublishedSettings> settings = PublishedSettings::read(&row);
+  const bool has_row = now.contains("DNS") && now.at("DNS").contains(uuid);
+  if (!settings || (has_row && column(now.at("DNS").at(uuid), "external_ids") == column(row, "external_ids")))
+    return;
+  settings->is_from_server = true;
+  row["external_ids"] = std::get<ovsdb::Update>(settings->write(&row)).row.at("external_ids");
+}
+
 Step rows_step(Database database, ovsdb::Transaction transaction) {
   Step step = planner::draft_step("restore/" + std::string(short_name(database)) + ":rows", kCluster,
                                   "restore the rows of " + std::string(schema_name(database)),
@@ -130,12 +146,13 @@ Result<RestorePlan> plan_restore(const Desired& desired, const Backup& backup,
   Cluster cluster(desired, seams.transport, limits.look_timeout);
   RestorePlan restore;
   for (const Database database : databases) {
-    KILN_TRY_ASSIGN(const ovsdb::Standalone then, read_rows(backup, database, files));
+    KILN_TRY_ASSIGN(ovsdb::Standalone then, read_rows(backup, database, files));
     KILN_TRY_ASSIGN(const std::string version, running_version(database, cluster, seams, limits));
     if (const std::string why = why_not_convertible(then.version, version); !why.empty())
       return fail(ErrorCode::precondition,
                   std::string(schema_name(database)) + ": " + why + northbound_only_advice(backup, database));
     KILN_TRY_ASSIGN(const ovsdb::Tables now, rows_now(database, then, cluster));
+    leave_keys_to_servers(then.rows, now);
     KILN_TRY_ASSIGN(planner::Restore differs, desired.connects_directly()
                                                   ? restore_shared(desired, then, now)
                                                   : planner::restore_rows(database, then, now));

@@ -14,13 +14,15 @@
 #include "planner/undo/undo.h"
 #include "resources/nb/global_options.h"
 #include "resources/nb/roster.h"
+#include "resources/provider/provider.h"
 
 namespace kiln::engine {
 
 bool changes_networks(const Plan& plan) {
   return std::ranges::any_of(plan.steps, [](const Step& step) {
     return !step.actions.empty() && std::ranges::any_of(step.resources, [](const ResourceId& id) {
-      return catalog::find_row_kind(id.kind) != nullptr || id.kind == resources::kGlobalOptionsKind;
+      return catalog::find_row_kind(id.kind) != nullptr || id.kind == resources::kGlobalOptionsKind ||
+             id.kind == resources::kProviderObjectsKind;
     });
   });
 }

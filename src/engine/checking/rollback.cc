@@ -18,6 +18,7 @@
 #include "model/run_record.h"
 #include "pki/digest.h"
 #include "planner/undo/record.h"
+#include "resources/nb/api_sequence.h"
 #include "resources/nb/deployment.h"
 
 namespace kiln::engine {
@@ -30,6 +31,8 @@ constexpr int kRollbackAttempts = 5;
 /// Most keys of NB_Global describe the hosts, which are not rolled back.
 void keep_network_keys(ovsdb::Tables& tables, const Desired& desired) {
   const KeyScope scope = desired.key_scope();
+  tables[resources::api_sequence::kTable].erase(
+      resources::api_sequence::row_uuid());  // it only orders writes
   for (auto& [uuid, row] : tables["NB_Global"]) {
     TextMap keys = ovsdb::column(row, "external_ids").as_string_map();
     std::erase_if(keys, [&](const auto& pair) {

@@ -234,7 +234,7 @@ struct ChangedObject {
         {{Type::security_group, "updated_at"}, "ovirt_updated_at"},
         {{Type::security_group, "revision_number"}, "ovirt_revision_number"}};
     const Json& value = member(seen, attribute);
-    if (value == "" ||
+    if ((value.is_string() && text(value).empty()) ||
         (type == Type::security_group && seen.at("revision_number") <= record.at("revision_number")))
       return false;
     if (const auto key = kKeys.find({type, attribute}); key != kKeys.end())
@@ -264,7 +264,7 @@ struct ChangedObject {
     if (!localnet) return true;
     const auto request =
         column(*store.row(catalog::logical_switch_port(), *localnet), "tag_request").as_integer();
-    return seen.at("provider:physical_network") != "" &&
+    return !text(seen, "provider:physical_network").empty() &&
            (!request || record.at("provider:segmentation_id") == *request);
   }
 
