@@ -311,7 +311,9 @@ def forwarding_and_association(case):
 
 @listed("status")
 def router_port_owner(case):
-    return only_neutron_accepts(case, "POST ports", "InvalidInput") and case.request.given.get("device_owner") == INTERFACE
+    # Neutron fails if such a port has no address.
+    fails = (case.where, case.theirs.error, case.ours.error) == ("POST ports", "HTTPInternalServerError", "InvalidInput")
+    return (only_neutron_accepts(case, "POST ports", "InvalidInput") or fails) and case.request.given.get("device_owner") == INTERFACE
 
 
 @listed("status")
@@ -372,6 +374,8 @@ COINCIDING = {
 @listed("status")
 def first_fault(case):
     errors = {case.theirs.error, case.ours.error}
+    if (case.where, case.theirs.error, case.ours.error) == ("POST networks", "PolicyNotAuthorized", "InvalidInput"):
+        return "provider:segmentation_id" in case.ours.message
     if case.where == "PUT ports" and "associated to a floating ip" in case.theirs.message:
         return case.ours.error in ("IpAddressInUse", "IpAddressGenerationFailure")
     if case.ours.error == "NetworkSubnetPoolAffinityError":
