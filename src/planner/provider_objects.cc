@@ -208,7 +208,18 @@ class ProviderObjectsResource : public resources::Resource {
       has_objects = serve::has_objects(store);
       KILN_TRY(add_corrections(store));
     }
-    if (!has_objects && next["networks"].empty() && (row == nullptr || context.options.destroys)) {
+    // Without objects, an upgrade needs no change: the settings are those that a server has, or will publish.
+    const bool is_idle =
+        !has_objects && planned.transactions.empty() && !serve::flag(published, serve::kAppliedKey);
+    if (const auto* const seen = std::get_if<State>(&seen_);
+        is_idle && seen != nullptr && serve::number(published, serve::kDefaultsKey) >= kCurrentDefaults &&
+        std::ranges::all_of(*wanted_, [&](const auto& one) {
+          return !one.first.starts_with("switch ") ||
+                 (seen->contains(one.first) && seen->at(one.first) == one.second);
+        }))
+      wanted_ = *seen;
+    if ((is_idle && row == nullptr) ||
+        (!has_objects && next["networks"].empty() && (row == nullptr || context.options.destroys))) {
       wanted_.reset();
       transaction_ = {ovsdb::Delete{catalog::dns().table, ovsdb::by_uuid(PublishedSettings::row_uuid())}};
     }
