@@ -200,8 +200,8 @@ class ProviderObjectsResource : public resources::Resource {
       transaction_.emplace_back(
           resources::api_sequence::replace(fmt::format("apply-{:x}", stable_number(applied.text)), false));
     bool has_objects = false;
-    if (has_provider_rows(facts) &&
-        (next != published || !planned.transactions.empty() || context.options.destroys)) {
+    const bool changes_rows = !planned.transactions.empty();
+    if (has_provider_rows(facts) && (next != published || changes_rows || context.options.destroys)) {
       planned.rows.apply(planned.transactions.emplace_back(transaction_));
       serve::Store store(own.with_shared(applied.text).value_or(own), serve::Store::Purpose::inspection);
       fill_store(store, facts, planned.rows);
@@ -209,8 +209,7 @@ class ProviderObjectsResource : public resources::Resource {
       KILN_TRY(add_corrections(store));
     }
     // Without objects, an upgrade needs no change: the settings are those that a server has, or will publish.
-    const bool is_idle =
-        !has_objects && planned.transactions.empty() && !serve::flag(published, serve::kAppliedKey);
+    const bool is_idle = !has_objects && !changes_rows && !serve::flag(published, serve::kAppliedKey);
     if (const auto* const seen = std::get_if<State>(&seen_);
         is_idle && seen != nullptr && serve::number(published, serve::kDefaultsKey) >= kCurrentDefaults &&
         std::ranges::all_of(*wanted_, [&](const auto& one) {
