@@ -80,6 +80,19 @@ TEST_F(Oracles, NoticeARowOfAnotherDeployment) {
               Contains(HasSubstr("a row of somebody else is gone")));
 }
 
+TEST_F(Oracles, NoticeARowOfTheProviderOtherThanItsSettings) {
+  const auto add_and_delete = [&](const char* mark) {
+    const ovsdb::Value ids = ovsdb::Value::string_map({{kOwnerKey, mark}});
+    lab.cluster.edit(
+        Database::northbound,
+        {ovsdb::Insert{
+            .table = "DNS", .row = {{"external_ids", ids}}, .uuid = std::nullopt, .uuid_name = {}}});
+    return after("n1", {transact(ovsdb::Delete{.table = "DNS", .where = {{"external_ids", "==", ids}}})});
+  };
+  EXPECT_THAT(add_and_delete("@api:settings/1"), IsEmpty());
+  EXPECT_THAT(add_and_delete("@api:subnetpool/1"), Contains(HasSubstr("a row of somebody else is gone")));
+}
+
 TEST_F(Oracles, NoticeAKeyOfSomebodyElseThatGoes) {
   lab.cluster.edit(
       Database::open_vswitch,

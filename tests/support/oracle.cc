@@ -287,7 +287,8 @@ void Oracle::check_row(const HostName& where, const std::string& table, const Uu
       {"Port_Binding", {"chassis"}}};
   const std::string name = table + ' ' + column(before, "name").as_string().value_or(uuid.text());
   const auto mark = column(before, "external_ids").at(kOwnerKey);
-  const bool ours = mark && mark->starts_with(cluster_ + ':');
+  // An apply publishes the settings of the network provider. The provider's other rows are not included.
+  const bool ours = mark && (mark->starts_with(cluster_ + ':') || *mark == "@api:settings/1");
   // Rows that ovn-controller makes for a node of the deployment, and what refers to them.
   const bool of_chassis = (table == "Chassis" || table == "Chassis_Private") &&
                           hosts_.contains(column(before, "name").as_string().value_or(""));
