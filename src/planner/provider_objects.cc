@@ -201,12 +201,16 @@ class ProviderObjectsResource : public resources::Resource {
           resources::api_sequence::replace(fmt::format("apply-{:x}", stable_number(applied.text)), false));
     bool has_objects = false;
     const bool changes_rows = !planned.transactions.empty();
-    if (has_provider_rows(facts) && (next != published || changes_rows || context.options.destroys)) {
+    const bool may_correct = next != published || changes_rows || context.options.destroys;
+    // The settings were applied for a [provider] table that is gone, and no server has published its own.
+    const bool is_left_over =
+        !has_table && !applied.is_from_server && serve::flag(published, serve::kAppliedKey);
+    if (has_provider_rows(facts) && (may_correct || is_left_over)) {
       planned.rows.apply(planned.transactions.emplace_back(transaction_));
       serve::Store store(own.with_shared(applied.text).value_or(own), serve::Store::Purpose::inspection);
       fill_store(store, facts, planned.rows);
       has_objects = serve::has_objects(store);
-      KILN_TRY(add_corrections(store));
+      if (may_correct) KILN_TRY(add_corrections(store));
     }
     // Without objects, an upgrade needs no change: the settings are those that a server has, or will publish.
     const bool is_idle = !has_objects && !changes_rows && !serve::flag(published, serve::kAppliedKey);
@@ -217,7 +221,7 @@ class ProviderObjectsResource : public resources::Resource {
                  (seen->contains(one.first) && seen->at(one.first) == one.second);
         }))
       wanted_ = *seen;
-    if ((is_idle && row == nullptr) ||
+    if ((is_idle && row == nullptr) || (!has_objects && is_left_over) ||
         (!has_objects && next["networks"].empty() && (row == nullptr || context.options.destroys))) {
       wanted_.reset();
       transaction_ = {ovsdb::Delete{catalog::dns().table, ovsdb::by_uuid(PublishedSettings::row_uuid())}};

@@ -43,6 +43,7 @@ const std::map<std::string, Edit>& edits() {
        }},
       {"podman", [](RunInput& desired) { desired.nodes.at("n4").podman.networks = {"ls1"}; }},
       {"provider", add_provider},
+      {"provider-objects", add_provider},
       {"provider-user", add_provider},
       {"relay", [](RunInput& desired) { desired.nodes.at("n4").services.emplace_back("relay"); }},
       {"workload", [](RunInput& desired) { add_workload(desired, "more", "n2"); }}};

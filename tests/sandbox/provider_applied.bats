@@ -287,6 +287,33 @@ while not os.path.exists("stop"):
   shows 'Deferred*provider-objects/cloud*another UUID'
 }
 
+# bats test_tags=extended
+@test "without [provider], an apply deletes the applied settings unless objects need them" {
+  has_settings() { ovn-nbctl list DNS | grep -q kiln-api-settings; }
+  existing_ovn
+  { provider_configuration; printf '[switches.web]\nsubnet = "10.0.0.0/24"\n'; } > "$file"
+  cp "$file" with.toml
+  sed '/^\[provider\]/,/^\[switches.web\]/{/^\[switches.web\]/!d}' with.toml > without.toml
+  apply
+  has_settings
+  cp without.toml "$file"
+  run -0 apply
+  shows 'delete the settings of the network provider'
+  run ! has_settings
+  assert_converged
+
+  cp with.toml "$file"
+  sed -i 's|10.0.0.0/24|10.0.0.0/23|' "$file" without.toml
+  apply
+  serve
+  api 'api.create("ports", network_id=named("networks", "web")["id"])'
+  end_servers
+  ovn-nbctl list DNS | grep -q 'from_server[^,]*false'
+  cp without.toml "$file"
+  assert_converged
+  has_settings
+}
+
 @test "destroy deletes the settings that only an apply has written" {
   existing_ovn
   { provider_configuration; printf '[switches.web]\nsubnet = "10.0.0.0/24"\n'; } > "$file"
