@@ -109,9 +109,7 @@ void note_closed_ports(const resources::Context& context, Examination& found) {
 /// The addresses of a port of the provider. That of a router lists them only in `external_ids`.
 std::vector<Ip> provider_addresses_of(const network::Row& port) {
   std::vector<Ip> addresses = network::ips_of(port);
-  for (const std::string& word :
-       split(port.column("external_ids").at(network::kAllocatedKey).value_or(""), ' '))
-    if (const auto ip = Ip::parse(word)) addresses.push_back(*ip);
+  for (const Ip& ip : network::allocated_ips(port)) addresses.push_back(ip);
   return addresses;
 }
 

@@ -42,8 +42,7 @@ const ovsdb::Row* settings_row(const Facts& facts) {
 }
 
 /// An empty object if there are none.
-Json settings_in(const ovsdb::Row* row) {
-  const std::optional<PublishedSettings> published = PublishedSettings::read(row);
+Json settings_in(const std::optional<PublishedSettings>& published) {
   return published ? Json::parse(published->text) : Json::object();
 }
 
@@ -75,6 +74,14 @@ State state_of(const Json& settings) {
   state[resources::kProviderDefaults] = std::to_string(serve::number(settings, serve::kDefaultsKey));
   state["DHCP options, physical networks and addresses in use"] = short_digest(details);
   return state;
+}
+
+/// Both are results of state_of().
+bool has_all_switches(const State& seen, const State& wanted) {
+  return std::ranges::all_of(wanted, [&](const auto& one) {
+    return !one.first.starts_with("switch ") ||
+           (seen.contains(one.first) && seen.at(one.first) == one.second);
+  });
 }
 
 /// A busy server would fail the guards. It corrects what they would have caught, because the settings change.
@@ -148,13 +155,14 @@ struct RowsToFollow {
 
 class ProviderObjectsResource : public resources::Resource {
  public:
+  /// `published` is the text of `record`, parsed.
   ProviderObjectsResource(const resources::Context& context, const resources::Resources& others,
-                          const Json& published, Random& random)
+                          const PublishedSettings& record, const Json& published, Random& random)
       : Resource(resources::provider_rows_id(context.desired.cluster.name), kCluster,
                  context.desired.provider.places.self) {
     if (const auto why = resources::why_unknown(context.facts, store_probes()))
       seen_ = Unknown{*why};
-    else if (const Result<> compared = compare(context, others, published, random); !compared)
+    else if (const Result<> compared = compare(context, others, record, published, random); !compared)
       seen_ = resources::Foreign{compared.error().text(), Reason::not_possible};
   }
 
@@ -176,7 +184,7 @@ class ProviderObjectsResource : public resources::Resource {
 
  private:
   Result<> compare(const resources::Context& context, const resources::Resources& others,
-                   const Json& published, Random& random) {
+                   const PublishedSettings& record, const Json& published, Random& random) {
     const Facts& facts = context.facts;
     const ovsdb::Row* const row = settings_row(facts);
     if (row != nullptr) seen_ = state_of(published);
@@ -192,9 +200,9 @@ class ProviderObjectsResource : public resources::Resource {
         serve::settings_for_apply(own, std::move(networks), published, planned.switches(facts), has_table);
     wanted_ = state_of(next);
     // Without the table, the keys are those of the servers, which may publish others.
-    PublishedSettings applied = PublishedSettings::read(row).value_or(PublishedSettings());
-    applied.text = serve::to_text(next);
-    applied.is_from_server = applied.is_from_server && !has_table;
+    const PublishedSettings applied{.text = serve::to_text(next),
+                                    .written = record.written,
+                                    .is_from_server = record.is_from_server && !has_table};
     transaction_ = {applied.write(row)};
     if (resources::find_row(resources::rows_seen(facts, catalog::dns()), resources::api_sequence::row_uuid()))
       transaction_.emplace_back(
@@ -212,17 +220,16 @@ class ProviderObjectsResource : public resources::Resource {
       has_objects = serve::has_objects(store);
       if (may_correct) KILN_TRY(add_corrections(store));
     }
+    if (has_objects) return {};
     // Without objects, an upgrade needs no change: the settings are those that a server has, or will publish.
-    const bool is_idle = !has_objects && !changes_rows && !serve::flag(published, serve::kAppliedKey);
+    const bool is_idle = !changes_rows && !serve::flag(published, serve::kAppliedKey);
     if (const auto* const seen = std::get_if<State>(&seen_);
         is_idle && seen != nullptr && serve::number(published, serve::kDefaultsKey) >= kCurrentDefaults &&
-        std::ranges::all_of(*wanted_, [&](const auto& one) {
-          return !one.first.starts_with("switch ") ||
-                 (seen->contains(one.first) && seen->at(one.first) == one.second);
-        }))
+        has_all_switches(*seen, *wanted_))
       wanted_ = *seen;
-    if ((is_idle && row == nullptr) || (!has_objects && is_left_over) ||
-        (!has_objects && next["networks"].empty() && (row == nullptr || context.options.destroys))) {
+    const bool has_no_switches = next["networks"].empty();
+    if (row == nullptr ? is_idle || has_no_switches
+                       : is_left_over || (has_no_switches && context.options.destroys)) {
       wanted_.reset();
       transaction_ = {ovsdb::Delete{catalog::dns().table, ovsdb::by_uuid(PublishedSettings::row_uuid())}};
     }
@@ -263,29 +270,31 @@ void add_provider_objects(const resources::Context& context, resources::Resource
                           Random& random) {
   const Desired& desired = context.desired;
   if (!manages_rows(desired, context.placement) || !desired.network_errors.empty()) return;
-  const Json published = settings_in(settings_row(context.facts));
+  const std::optional<PublishedSettings> record = PublishedSettings::read(settings_row(context.facts));
+  const Json published = settings_in(record);
   bool is_responsible = desired.provider.is_configured();
   for (const auto& [mark, network] : member(published, "networks").items())
     is_responsible = is_responsible || read_owner_mark(desired.cluster.name, mark);
   const bool is_upgrade = !serve::flag(published, serve::kAppliedKey) ||
                           serve::number(published, serve::kDefaultsKey) < kCurrentDefaults;
   if (is_responsible && !(is_upgrade && context.options.leaves_upgrades))
-    resources.push_back(std::make_unique<ProviderObjectsResource>(context, resources, published, random));
+    resources.push_back(std::make_unique<ProviderObjectsResource>(
+        context, resources, record.value_or(PublishedSettings()), published, random));
 }
 
 std::vector<Loss> stranded_addresses(const resources::Context& context, const network::Model& after) {
   const network::Row* const planned = after.find(catalog::dns(), PublishedSettings::row_uuid());
   if (planned == nullptr || planned->columns == settings_row(context.facts)) return {};
-  const Json now = settings_in(settings_row(context.facts));
-  const Json next = settings_in(planned->columns);
+  const Json now = settings_in(PublishedSettings::read(settings_row(context.facts)));
+  const Json next = settings_in(PublishedSettings::read(planned->columns));
   std::vector<Loss> losses;
   for (const network::Row& port : resources::live_model(context).all(catalog::logical_switch_port())) {
     const network::Row* const later = after.find(*port.kind, port.uuid);
     if (port.manager() != network::Manager::provider || port.parent == nullptr || later == nullptr) continue;
-    // The ports of routers and floating IPs have their addresses only in this key.
-    const std::string held = port.column("external_ids").at(network::kAllocatedKey).value_or("");
+    // The ports of routers and floating IPs have only allocated addresses.
+    const std::vector<Ip> held = network::allocated_ips(port);
     std::vector<Ip> ips = network::ips_of(port);
-    for (const std::string& word : words_of(held)) ips.push_back(Ip::parse(word).value_or(Ip()));
+    ips.insert(ips.end(), held.begin(), held.end());
     for (const Ip& ip : std::set(ips.begin(), ips.end()))
       if (is_in_a_subnet(now, *port.parent, ip) && !is_in_a_subnet(next, *later->parent, ip))
         losses.push_back(
