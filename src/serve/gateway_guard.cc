@@ -17,14 +17,15 @@
 #include "model/loss.h"
 #include "network/provider_gateways.h"
 #include "ovsdb/leader.h"
+#include "resources/ovs/shared_list.h"
 #include "serve/networking/router_port_rows.h"
 #include "transport/remote_transport.h"
 
 namespace kiln::serve {
 namespace {
 
-/// The value of `ovn-bridge-mappings` of each chassis, after a comma.
-using Mappings = Result<TextMap>;
+/// The bridge mappings of each chassis, as PHYSNET:BRIDGE.
+using Mappings = Result<std::map<std::string, std::vector<std::string>>>;
 using Priorities = std::map<std::string, int>;
 
 Mappings read_mappings(const RemoteSpec& southbound) {
@@ -36,10 +37,10 @@ Mappings read_mappings(const RemoteSpec& southbound) {
   KILN_TRY_ASSIGN(const std::unique_ptr<ovsdb::Client> client, finder.connect(kTimeout));
   KILN_TRY_ASSIGN(ovsdb::Snapshot read,
                   client->read(name, {{"Chassis", {"name", "other_config"}}}, kTimeout));
-  TextMap mappings;
+  Mappings::value_type mappings;
   for (const auto& [uuid, row] : read.tables["Chassis"])
     mappings[text_in(row, "name")] =
-        ',' + ovsdb::column(row, "other_config").at("ovn-bridge-mappings").value_or("");
+        resources::list_elements(ovsdb::column(row, "other_config").at(resources::kBridgeMappings));
   return mappings;
 }
 
@@ -89,7 +90,9 @@ std::string why_gateway_stops(const Store& store, const Object& port, const Obje
     active = ovsdb::column(store.columns_of(kind, uuid), "status").at("hosting-chassis").value_or(active);
   if (!members.contains(active) || next.contains(active)) return "";
   const auto lacks_physnet = [&](const std::string& chassis) {
-    return !physnet.empty() && !mappings()->at(chassis).contains(',' + physnet + ':');
+    return !physnet.empty() && std::ranges::none_of(mappings()->at(chassis), [&](const std::string& one) {
+      return one.starts_with(physnet + ':');
+    });
   };
   if (!mappings() && !may_have_guests(store, router)) return "";
   if (!mappings())

@@ -95,10 +95,11 @@ void SettingsKeeper::keep_working_gateways() {
 }
 
 Outcome<> SettingsKeeper::publish_and_reconcile() {
-  if (must_publish_) keep_working_gateways();
-  if (must_publish_)
+  if (must_publish_) {
+    keep_working_gateways();
     KILN_TRY(northbound_.write(
         guarded([&](const Draft& draft) { return publish_settings(draft, is_starting_); })));
+  }
   must_publish_ = is_starting_ = false;
   std::vector<Difference> differences;
   KILN_TRY(northbound_.write(guarded([&](const Draft& draft) -> Outcome<Answer> {
