@@ -37,6 +37,8 @@ using resources::PublishedSettings;
 using serve::Json;
 using serve::member;
 
+constexpr const char* kSwitchAttribute = "switch ";
+
 const ovsdb::Row* settings_row(const Facts& facts) {
   return resources::find_row(resources::rows_seen(facts, catalog::dns()), PublishedSettings::row_uuid());
 }
@@ -46,40 +48,71 @@ Json settings_in(const std::optional<PublishedSettings>& published) {
   return published ? Json::parse(published->text) : Json::object();
 }
 
-std::string short_digest(const std::string& text) {
-  return fmt::format("{:08x}", stable_number(text));
+std::string switch_attribute(const std::string& mark) {
+  return kSwitchAttribute + mark.substr(mark.find('/') + 1);
 }
 
-/// "switch ext": "203.0.113.0/24 via 203.0.113.1, external, settings 1a2b3c4d". The other attributes are
-/// those that only an apply writes.
+/// "203.0.113.0/24 via 203.0.113.1 with DHCP from 203.0.113.10-203.0.113.99"
+std::string subnet_text(const Json& subnet) {
+  std::string line = serve::text(subnet, "cidr");
+  if (const std::string& gateway = serve::text(subnet, "gateway_ip"); !gateway.empty())
+    line += " via " + gateway;
+  if (const std::string& mode = serve::text(subnet, "ipv6_address_mode"); !mode.empty())
+    line += " in " + mode;
+  if (serve::flag(subnet, "enable_dhcp")) line += " with DHCP";
+  for (const Json& pool : member(subnet, "allocation_pools"))
+    line += ", pool " + serve::text(pool, "start") + '-' + serve::text(pool, "end");
+  return line;
+}
+
+/// What clients of the API see of each switch, and the version of the rows.
 State state_of(const Json& settings) {
   State state;
-  std::string details;
-  for (const auto& [mark, whole] : member(settings, "networks").items()) {
-    Json network = whole.is_object() ? whole : Json::object();
-    for (const char* key : {"id", "digest", "reserved"}) {
-      details += mark + serve::to_text(member(network, key));
-      network.erase(key);
-    }
+  for (const auto& [mark, network] : member(settings, "networks").items()) {
     std::vector<std::string> parts;
-    for (const Json& subnet : member(network, "subnets"))
-      parts.push_back(serve::text(subnet, "cidr") + (member(subnet, "gateway_ip").is_null() ? "" : " via ") +
-                      serve::text(subnet, "gateway_ip"));
+    for (const Json& subnet : member(network, "subnets")) parts.push_back(subnet_text(subnet));
+    parts.push_back(fmt::format("MTU {}", serve::number(network, "mtu")));
     for (const char* key : {"shared", "external"})
       if (serve::flag(network, key)) parts.emplace_back(key);
-    parts.push_back("settings " + short_digest(serve::to_text(network)));
-    state["switch " + mark.substr(mark.find('/') + 1)] = join(parts, ", ");
+    state[switch_attribute(mark)] = join(parts, ", ");
   }
-  if (!serve::flag(settings, serve::kAppliedKey)) return state;
-  state[resources::kProviderDefaults] = std::to_string(serve::number(settings, serve::kDefaultsKey));
-  state["DHCP options, physical networks and addresses in use"] = short_digest(details);
+  if (serve::flag(settings, serve::kAppliedKey))
+    state[resources::kProviderDefaults] = std::to_string(serve::number(settings, serve::kDefaultsKey));
   return state;
+}
+
+/// The changes of switches that state_of() does not show.
+State hidden_changes(const Json& published, const Json& next) {
+  static const TextMap kNames{{"id", "id"},
+                              {"dhcp_marks", "DHCP option sets"},
+                              {"digest", "DHCP options or physical network"},
+                              {"reserved", "addresses of NAT and load balancers"}};
+  State changes;
+  for (const auto& [mark, network] : next.at("networks").items()) {
+    const Json& earlier = member(member(published, "networks"), mark);
+    if (earlier.is_null() || member(earlier, "subnets") != member(network, "subnets")) continue;
+    std::vector<std::string> names;
+    for (const auto& [key, name] : kNames)
+      if (member(earlier, key) != member(network, key)) names.push_back(name);
+    if (!names.empty()) changes["changed in " + switch_attribute(mark)] = join(names, ", ");
+  }
+  return changes;
+}
+
+/// An apply leaves a switch in the settings while it exists, because its deletion may be deferred or fail.
+void forget_deleted_switches(Json& settings, const Facts& facts) {
+  const RowsSeen* const switches = resources::rows_seen(facts, catalog::logical_switch());
+  if (switches == nullptr || !member(settings, "networks").is_object()) return;
+  std::erase_if(settings["networks"].get_ref<Json::object_t&>(), [&](const auto& one) {
+    const std::optional<Uuid> id = Uuid::parse(serve::text(one.second, "id"));
+    return switches->owned(one.first).empty() && !(id && switches->rows().contains(*id));
+  });
 }
 
 /// Both are results of state_of().
 bool has_all_switches(const State& seen, const State& wanted) {
   return std::ranges::all_of(wanted, [&](const auto& one) {
-    return !one.first.starts_with("switch ") ||
+    return !one.first.starts_with(kSwitchAttribute) ||
            (seen.contains(one.first) && seen.at(one.first) == one.second);
   });
 }
@@ -118,7 +151,9 @@ struct RowsToFollow {
     for (const auto& [key, port] : context.desired.rows_of(catalog::logical_switch_port()))
       if (port.text("type") == "localnet") localnets.insert(resources::row_id(port));
     for (const auto& resource : all)
-      if (resource->id().kind == catalog::logical_switch().name) add(*resource, context.facts, random);
+      if (resource->id().kind == catalog::logical_switch().name &&
+          (context.options.destroys || resource->wanted()))
+        add(*resource, context.facts, random);
     // A DHCP option set is deleted only after the provider's ports have left it.
     for (const auto& resource : all)
       if (const ResourceId& id = resource->id();
@@ -186,8 +221,6 @@ class ProviderObjectsResource : public resources::Resource {
   Result<> compare(const resources::Context& context, const resources::Resources& others,
                    const PublishedSettings& record, const Json& published, Random& random) {
     const Facts& facts = context.facts;
-    const ovsdb::Row* const row = settings_row(facts);
-    if (row != nullptr) seen_ = state_of(published);
     RowsToFollow planned(context, others, random);
     needs_ = std::move(planned.needs);
     const Desired& desired = context.desired;
@@ -198,42 +231,49 @@ class ProviderObjectsResource : public resources::Resource {
     KILN_TRY_ASSIGN(const serve::Settings own, provider_settings(desired, facts, serve::to_text(keys)));
     const Json next =
         serve::settings_for_apply(own, std::move(networks), published, planned.switches(facts), has_table);
-    wanted_ = state_of(next);
     // Without the table, the keys are those of the servers, which may publish others.
     const PublishedSettings applied{.text = serve::to_text(next),
                                     .written = record.written,
                                     .is_from_server = record.is_from_server && !has_table};
-    transaction_ = {applied.write(row)};
-    if (resources::find_row(resources::rows_seen(facts, catalog::dns()), resources::api_sequence::row_uuid()))
-      transaction_.emplace_back(
-          resources::api_sequence::replace(fmt::format("apply-{:x}", stable_number(applied.text)), false));
-    bool has_objects = false;
+    publish(applied, published, next, facts);
+    const bool was_applied = serve::flag(published, serve::kAppliedKey);
     const bool changes_rows = !planned.transactions.empty();
     const bool may_correct = next != published || changes_rows || context.options.destroys;
     // The settings were applied for a [provider] table that is gone, and no server has published its own.
-    const bool is_left_over =
-        !has_table && !applied.is_from_server && serve::flag(published, serve::kAppliedKey);
+    const bool is_left_over = !has_table && !applied.is_from_server && was_applied;
     if (has_provider_rows(facts) && (may_correct || is_left_over)) {
       planned.rows.apply(planned.transactions.emplace_back(transaction_));
       serve::Store store(own.with_shared(applied.text).value_or(own), serve::Store::Purpose::inspection);
       fill_store(store, facts, planned.rows);
-      has_objects = serve::has_objects(store);
       if (may_correct) KILN_TRY(add_corrections(store));
+      if (serve::has_objects(store)) return {};
     }
-    if (has_objects) return {};
     // Without objects, an upgrade needs no change: the settings are those that a server has, or will publish.
-    const bool is_idle = !changes_rows && !serve::flag(published, serve::kAppliedKey);
-    if (const auto* const seen = std::get_if<State>(&seen_);
-        is_idle && seen != nullptr && serve::number(published, serve::kDefaultsKey) >= kCurrentDefaults &&
+    const bool is_idle = !changes_rows && !was_applied;
+    const auto* const seen = std::get_if<State>(&seen_);
+    if (is_idle && seen != nullptr && serve::number(published, serve::kDefaultsKey) >= kCurrentDefaults &&
         has_all_switches(*seen, *wanted_))
       wanted_ = *seen;
     const bool has_no_switches = next["networks"].empty();
-    if (row == nullptr ? is_idle || has_no_switches
-                       : is_left_over || (has_no_switches && context.options.destroys)) {
+    if (seen == nullptr ? is_idle || has_no_switches
+                        : is_left_over || (has_no_switches && context.options.destroys)) {
       wanted_.reset();
       transaction_ = {ovsdb::Delete{catalog::dns().table, ovsdb::by_uuid(PublishedSettings::row_uuid())}};
     }
     return {};
+  }
+
+  /// `next` is the text of `applied`, parsed.
+  void publish(const PublishedSettings& applied, const Json& published, const Json& next,
+               const Facts& facts) {
+    const ovsdb::Row* const row = settings_row(facts);
+    if (row != nullptr) seen_ = state_of(published);
+    wanted_ = state_of(next);
+    if (serve::flag(published, serve::kAppliedKey)) wanted_->merge(hidden_changes(published, next));
+    transaction_ = {applied.write(row)};
+    if (resources::find_row(resources::rows_seen(facts, catalog::dns()), resources::api_sequence::row_uuid()))
+      transaction_.emplace_back(
+          resources::api_sequence::replace(fmt::format("apply-{:x}", stable_number(applied.text)), false));
   }
 
   Result<> add_corrections(const serve::Store& store) {
@@ -271,10 +311,11 @@ void add_provider_objects(const resources::Context& context, resources::Resource
   const Desired& desired = context.desired;
   if (!manages_rows(desired, context.placement) || !desired.network_errors.empty()) return;
   const std::optional<PublishedSettings> record = PublishedSettings::read(settings_row(context.facts));
-  const Json published = settings_in(record);
+  Json published = settings_in(record);
   bool is_responsible = desired.provider.is_configured();
   for (const auto& [mark, network] : member(published, "networks").items())
     is_responsible = is_responsible || read_owner_mark(desired.cluster.name, mark);
+  forget_deleted_switches(published, context.facts);
   const bool is_upgrade = !serve::flag(published, serve::kAppliedKey) ||
                           serve::number(published, serve::kDefaultsKey) < kCurrentDefaults;
   if (is_responsible && !(is_upgrade && context.options.leaves_upgrades))
@@ -323,7 +364,7 @@ Result<serve::Settings> provider_settings(const Desired& desired, const Facts& f
 bool only_upgrades_provider(const Change& change) {
   return change.id.kind == resources::kProviderObjectsKind && change.touches(resources::kProviderDefaults) &&
          std::ranges::none_of(change.attributes, [](const AttributeChange& one) {
-           return one.path.starts_with("switch ") && one.from && one.to;
+           return one.path.starts_with(kSwitchAttribute) && one.from && one.to;
          });
 }
 
