@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/id.h"
+#include "planner/restore_owned.h"
 #include "rows/owner.h"
 
 namespace kiln::planner {
@@ -28,9 +29,9 @@ std::set<Uuid> api_rows_in(const ovsdb::Tables& these, const ovsdb::Tables& othe
   return found;
 }
 
-/// References to the provider's rows become as they were. Others stay as they are now, if the row exists now.
+/// References to `restored` rows become as they were. Others stay as they are now, if the row exists now.
 void restore_references(ovsdb::Row& row, const ovsdb::Row* then, const ovsdb::Row* now,
-                        const std::set<Uuid>& of_api, const std::set<Uuid>& existing) {
+                        const std::set<Uuid>& restored, const std::set<Uuid>& existing) {
   std::set<std::string> names;
   for (const ovsdb::Row* const side : {then, now})
     if (side != nullptr)
@@ -39,9 +40,9 @@ void restore_references(ovsdb::Row& row, const ovsdb::Row* then, const ovsdb::Ro
   for (const std::string& name : names) {
     ovsdb::Set kept;
     for (const Uuid& target : ovsdb::column(now != nullptr ? *now : *then, name).as_uuids())
-      if (!of_api.contains(target) && existing.contains(target)) kept.emplace_back(target);
+      if (!restored.contains(target) && existing.contains(target)) kept.emplace_back(target);
     for (const Uuid& target : ovsdb::column(then != nullptr ? *then : *now, name).as_uuids())
-      if (of_api.contains(target) && existing.contains(target)) kept.emplace_back(target);
+      if (restored.contains(target) && existing.contains(target)) kept.emplace_back(target);
     if (kept.empty())
       row.erase(name);
     else
@@ -49,11 +50,10 @@ void restore_references(ovsdb::Row& row, const ovsdb::Row* then, const ovsdb::Ro
   }
 }
 
-}  // namespace
-
-Restore restore_api_rows(const ovsdb::Standalone& backup, const ovsdb::Tables& now) {
-  std::set<Uuid> of_api = api_rows_in(backup.rows, now);
-  of_api.merge(api_rows_in(now, backup.rows));
+/// The rows as they are once those of the provider are restored. They may refer to rows of `cluster` that
+/// have yet to be restored.
+ovsdb::Standalone with_api_rows(const std::string& cluster, const ovsdb::Standalone& backup,
+                                const ovsdb::Tables& now, const std::set<Uuid>& of_api) {
   ovsdb::Standalone wanted = backup;
   wanted.rows = now;
   for (auto& [table, content] : wanted.rows)
@@ -64,11 +64,51 @@ Restore restore_api_rows(const ovsdb::Standalone& backup, const ovsdb::Tables& n
   std::set<Uuid> existing;
   for (const auto& [table, content] : wanted.rows)
     for (const auto& [uuid, row] : content) existing.insert(uuid);
+  std::set<Uuid> of_both = of_api;
+  for (const ovsdb::Tables* const side : {&backup.rows, &now})
+    for (const auto& [table, content] : *side)
+      for (const auto& [uuid, row] : content)
+        if (rows::has_mark_of(row, cluster)) {
+          of_both.insert(uuid);
+          existing.insert(uuid);
+        }
   for (auto& [table, content] : wanted.rows)
     for (auto& [uuid, row] : content)
       restore_references(row, row_in_tables(backup.rows, table, uuid), row_in_tables(now, table, uuid),
-                         of_api, existing);
-  return restore_rows(Database::northbound, wanted, now);
+                         of_api.contains(uuid) ? of_both : of_api, existing);
+  return wanted;
+}
+
+/// A configured row that was deleted comes back without the provider's rows in it.
+void reattach(const std::string& cluster, const ovsdb::Tables& then, const ovsdb::Tables& now,
+              const std::set<Uuid>& of_api, ovsdb::Transaction& transaction) {
+  for (const auto& [table, content] : then)
+    for (const auto& [uuid, row] : content)
+      if (rows::has_mark_of(row, cluster) && row_in_tables(now, table, uuid) == nullptr)
+        for (const auto& [name, value] : row)
+          for (const Uuid& held : value.as_uuids())
+            if (of_api.contains(held))
+              transaction.emplace_back(ovsdb::Mutate{
+                  table, ovsdb::by_uuid(uuid), {{.column = name, .mutator = "insert", .value = held}}});
+}
+
+}  // namespace
+
+Result<Restore> restore_owned_and_api_rows(const std::string& cluster, const ovsdb::Standalone& backup,
+                                           const ovsdb::Tables& now) {
+  std::set<Uuid> of_api = api_rows_in(backup.rows, now);
+  of_api.merge(api_rows_in(now, backup.rows));
+  const ovsdb::Standalone between = with_api_rows(cluster, backup, now, of_api);
+  Restore all = restore_rows(Database::northbound, between, now);
+  KILN_TRY_ASSIGN(const Restore own, restore_owned_rows(cluster, backup, between.rows));
+  all.transaction.insert(all.transaction.end(), own.transaction.begin(), own.transaction.end());
+  reattach(cluster, backup.rows, now, of_api, all.transaction);
+  for (const auto& [table, rows] : own.tables) {
+    all.tables[table].inserted += rows.inserted;
+    all.tables[table].updated += rows.updated;
+    all.tables[table].deleted += rows.deleted;
+  }
+  return all;
 }
 
 }  // namespace kiln::planner

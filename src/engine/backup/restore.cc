@@ -69,19 +69,11 @@ Result<ovsdb::Tables> rows_now(Database database, const ovsdb::Standalone& backu
   return tables;
 }
 
-/// The provider's rows go first, because a configuration's rows are restored by mutations that keep them.
 Result<planner::Restore> restore_shared(const Desired& desired, const ovsdb::Standalone& then,
                                         const ovsdb::Tables& now) {
-  KILN_TRY_ASSIGN(planner::Restore own, planner::restore_owned_rows(desired.cluster.name, then, now));
-  if (!desired.provider.places.self.known()) return own;
-  const planner::Restore api = planner::restore_api_rows(then, now);
-  own.transaction.insert(own.transaction.begin(), api.transaction.begin(), api.transaction.end());
-  for (const auto& [table, rows] : api.tables) {
-    own.tables[table].inserted += rows.inserted;
-    own.tables[table].updated += rows.updated;
-    own.tables[table].deleted += rows.deleted;
-  }
-  return own;
+  return desired.provider.is_configured()
+             ? planner::restore_owned_and_api_rows(desired.cluster.name, then, now)
+             : planner::restore_owned_rows(desired.cluster.name, then, now);
 }
 
 /// The provider's servers replace the keys of [provider] in settings that seem to be another server's. They
