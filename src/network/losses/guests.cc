@@ -298,7 +298,14 @@ class GuestLosses {
       return guest_.is_readdressed ? !gateways_for(*port, next.ip).empty()
                                    : std::ranges::count(gateways_for(*port, held.ip), ips.front()) > 0;
     });
-    if (same == routers.end()) {
+    const auto has_address = [&](const Row* port) {
+      return std::ranges::count(ips_of(*port), ips.front()) > 0;
+    };
+    if (same == routers.end() && !is_outside_of_subnets(held.ip) &&
+        std::ranges::any_of(routers, has_address)) {
+      cut_off(what, "that address will be in another subnet than " + held.ip.text(),
+              "to keep it, leave both addresses in one subnet", kEffect, &router_port);
+    } else if (same == routers.end()) {
       cut_off(what,
               routers.empty() ? now_->parent->subject() + " loses its router"
                               : "no router on its switch has that address",

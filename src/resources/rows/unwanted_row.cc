@@ -87,6 +87,7 @@ class UnwantedRow : public Resource {
     if (kind_.parent && taken_.empty())
       return fail(ErrorCode::failed, "no " + std::string(kind_.parent().called) + " refers to it");
     if (!in_use_.empty()) return fail(ErrorCode::precondition, in_use_);
+    KILN_TRY(check_api_children(facts));
     KILN_TRY(check_unmanaged_children(facts));
     Step step = make_step(change, "remove", "delete " + std::string(kind_.called) + ' ' + id().name);
     step.pool = kRows;
@@ -145,6 +146,19 @@ class UnwantedRow : public Resource {
     for (const RowKind* below : catalog::kinds_in(kind_))
       if (below->held_in == name) return count_others(facts, *below);
     return column(rows_seen(facts, kind_)->rows().at(uuid_), name).as_uuids().size();
+  }
+
+  /// The provider would write its rows again, so it does not help to delete them by hand.
+  Result<> check_api_children(const Facts& facts) const {
+    const ovsdb::Row& row = rows_seen(facts, kind_)->rows().at(uuid_);
+    for (const RowKind* below : catalog::kinds_in(kind_))
+      for (const Uuid& held : column(row, below->held_in).as_uuids())
+        if (const ovsdb::Row* child = find_row(rows_seen(facts, *below), held);
+            below->keeps_parent && child != nullptr && is_of(*child, kApiOwner))
+          return fail(ErrorCode::failed,
+                      "objects of `kiln serve` use it; delete them through the API first, "
+                      "or for a rename, set `moved`");
+    return {};
   }
 
   Result<> check_unmanaged_children(const Facts& facts) const {
