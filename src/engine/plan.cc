@@ -130,11 +130,9 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
     found = planner::losses_of(planned.plan, *context, *rows);
   if (source) judge_saved_plan(planned.plan, *context, found);
   if (!source && !found.harmful.empty()) KILN_TRY(defer_harm(planned, *context, rows, found, seams.random));
-  if (!source) {
-    if (!found.moves.empty() || !planner::steps_by_node(planned.plan).empty())
-      planner::protect_gateways(planned.plan, *context, {planned.plan, *context, rows->model()}, found.moves);
-    std::ranges::move(found.warnings, std::back_inserter(planned.plan.warnings));
-  }
+  if (!source && (!found.moves.empty() || !planner::steps_by_node(planned.plan).empty()))
+    planner::protect_gateways(planned.plan, *context, {planned.plan, *context, rows->model()}, found.moves);
+  if (planned.plan.id.empty()) std::ranges::move(found.warnings, std::back_inserter(planned.plan.warnings));
   planned.plan.losses = std::move(found.losses);
   planned.plan.impacts = std::move(found.impacts);
   if (source) findings.unchecked.clear();  // a saved plan keeps its warnings and its id

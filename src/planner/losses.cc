@@ -1,9 +1,12 @@
 #include "planner/losses.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iterator>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <utility>
 #include <variant>
@@ -11,6 +14,7 @@
 #include "base/address.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "health/gateway_state.h"
 #include "health/link_checks.h"
 #include "health/live_network.h"
 #include "model/certified.h"
@@ -360,6 +364,13 @@ PlanLosses losses_of(const Plan& plan, const resources::Context& context, const 
     result.warnings.push_back("these DNS names of running guests follow the rename, and stop resolving: " +
                               join(found.renamed_names, ", ") +
                               "; to keep them, set `dns-name` of the port or `dns-domain` of the switch");
+  for (const auto& [chassis, routers] : found.first_standbys)
+    if (std::ranges::count(health::bfd_peers_of(chassis, context.facts) | std::views::values, true) == 0)
+      result.warnings.push_back(fmt::format(
+          "the gateway of {}{} gets its first standby, so OVN unbinds it until {} has a BFD session with "
+          "another chassis: for a few seconds, or for as long as the standby is down",
+          routers.front(), routers.size() == 1 ? "" : fmt::format(" and of {} more", routers.size() - 1),
+          chassis));
   if (context.options.destroys) return result;
   for (const network::Harm& harm : found.harms) {
     const bool is_optional = !harm.subject.empty();

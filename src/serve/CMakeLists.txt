@@ -1,5 +1,5 @@
 kiln_layer(serve RANK 6
-  SOURCES applied.cc call.cc gateway_guard.cc http_server.cc northbound.cc ovirt_engine.cc provider.cc
+  SOURCES applied.cc call.cc chassis_probe.cc gateway_guard.cc http_server.cc northbound.cc ovirt_engine.cc provider.cc
     reconcile.cc reload.cc service.cc settings.cc settings_keeper.cc writer.cc
     api/attribute.cc api/fault.cc api/forwarded.cc api/openapi.cc api/query.cc api/resources.cc
     identity/accounts.cc identity/identity.cc identity/ovirt_sso.cc identity/secrets.cc

@@ -3,52 +3,29 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <functional>
-#include <map>
-#include <memory>
 #include <optional>
+#include <ranges>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "base/text.h"
 #include "catalog/catalog.h"
-#include "model/database.h"
 #include "model/loss.h"
 #include "network/provider_gateways.h"
-#include "ovsdb/leader.h"
-#include "resources/ovs/shared_list.h"
 #include "serve/networking/router_port_rows.h"
-#include "transport/remote_transport.h"
 
 namespace kiln::serve {
 namespace {
 
-/// The bridge mappings of each chassis, as PHYSNET:BRIDGE.
-using Mappings = Result<std::map<std::string, std::vector<std::string>>>;
-using Priorities = std::map<std::string, int>;
-
-Mappings read_mappings(const RemoteSpec& southbound) {
-  constexpr Duration kTimeout{3000};
-  if (southbound.remotes.empty()) return fail(ErrorCode::precondition, "there is no [southbound]");
-  const std::string name(schema_name(Database::southbound));
-  ovsdb::LeaderFinder finder(transport::parsed_remotes(southbound), transport::tls_files_of(southbound),
-                             name);
-  KILN_TRY_ASSIGN(const std::unique_ptr<ovsdb::Client> client, finder.connect(kTimeout));
-  KILN_TRY_ASSIGN(ovsdb::Snapshot read,
-                  client->read(name, {{"Chassis", {"name", "other_config"}}}, kTimeout));
-  Mappings::value_type mappings;
-  for (const auto& [uuid, row] : read.tables["Chassis"])
-    mappings[text_in(row, "name")] =
-        resources::list_elements(ovsdb::column(row, "other_config").at(resources::kBridgeMappings));
-  return mappings;
-}
+using Priorities = GatewayChange::Priorities;
 
 /// The chassis that OVN prefers among those that exist, or "".
-std::string first_existing(const Priorities& members, const Mappings& mappings) {
+std::string first_existing(const Priorities& members, const ChassisSeen& chassis) {
   std::pair<int, std::string> best;
-  for (const auto& [chassis, priority] : members)
-    if (!mappings || mappings->contains(chassis)) best = std::max(best, {priority, chassis});
+  for (const auto& [name, priority] : members)
+    if (chassis.may_exist(name)) best = std::max(best, {priority, name});
   return best.second;
 }
 
@@ -66,72 +43,103 @@ bool may_have_guests(const Store& store, const Object& router) {
   return false;
 }
 
-/// Why the gateway that is this port would stop working, or "".
-std::string why_gateway_stops(const Store& store, const Object& port, const Object& router,
-                              const std::function<const Mappings&()>& mappings) {
+/// Nothing if the port is no gateway, or keeps its chassis.
+std::optional<GatewayChange> change_of(const Store& store, const Object& port, const Object& router) {
   const std::optional<Object> network = store.load(Type::network, text(port.doc, "network_id"));
-  const std::string physnet = network ? text(network->doc, "provider:physical_network") : "";
-  Priorities members;
+  const std::string& name = text(router.doc, "name");
+  GatewayChange change;
+  change.subject = "router/" + (name.empty() ? "router-" + router.id() : name);
+  change.physnet = network ? text(network->doc, "provider:physical_network") : "";
   for (const Uuid& uuid : store.marked(catalog::ha_chassis(), mark_for(Type::port, port.id()))) {
     const ovsdb::Row& row = store.columns_of(catalog::ha_chassis(), uuid);
-    members[text_in(row, "chassis_name")] =
+    change.now[text_in(row, "chassis_name")] =
         static_cast<int>(ovsdb::column(row, "priority").as_integer().value_or(0));
   }
-  Priorities next = network::gateway_priorities(
-      router.id(),
-      store.own_settings().gateways.candidates(physnet, texts_in(router.doc.at("availability_zone_hints"))),
-      members);
-  const auto stays = [&](const auto& member) { return next.contains(member.first); };
-  if (next.empty() || std::ranges::all_of(members, stays)) return "";
-  // OVN reports the chassis since 23.09.
+  const std::vector<std::string> zones = texts_in(router.doc.at("availability_zone_hints"));
+  change.next = network::gateway_priorities(
+      router.id(), store.own_settings().gateways.candidates(change.physnet, zones), change.now);
+  if (change.now.empty() || change.next.empty() ||
+      std::ranges::equal(change.now | std::views::keys, change.next | std::views::keys))
+    return std::nullopt;
   const RowKind& kind = catalog::logical_router_port();
-  std::string active = store.has_column(kind.table, "status") ? "" : first_existing(members, mappings());
   for (const Uuid& uuid : store.named(kind, router_port_name(port.id())))
-    active = ovsdb::column(store.columns_of(kind, uuid), "status").at("hosting-chassis").value_or(active);
-  if (!members.contains(active) || next.contains(active)) return "";
-  const auto lacks_physnet = [&](const std::string& chassis) {
-    return !physnet.empty() && std::ranges::none_of(mappings()->at(chassis), [&](const std::string& one) {
-      return one.starts_with(physnet + ':');
-    });
+    if (store.has_column(kind.table, "status"))
+      change.active =
+          ovsdb::column(store.columns_of(kind, uuid), "status").at("hosting-chassis").value_or("");
+  change.may_have_guests = may_have_guests(store, router);
+  return change;
+}
+
+/// OVN binds a gateway that has several chassis only on one that has a BFD session with another.
+std::string why_left_alone(const GatewayChange& change, const std::string& holder,
+                           const ChassisSeen& chassis) {
+  const auto others = [&](const Priorities& members) {
+    std::vector<std::string> names;
+    for (const auto& [name, priority] : members)
+      if (name != holder && chassis.may_exist(name)) names.push_back(name);
+    return names;
   };
-  if (!mappings() && !may_have_guests(store, router)) return "";
-  if (!mappings())
-    return fmt::format("works on {}, and kiln cannot see whether another chassis can hold it: {}", active,
-                       mappings().error().text());
-  if (mappings()->contains(active) && lacks_physnet(active)) return "";
+  const std::vector<std::string> now = others(change.now);
+  const std::vector<std::string> next = others(change.next);
+  if (next.empty() || (!now.empty() && std::ranges::includes(next, now)) ||
+      std::ranges::any_of(next, [&](const std::string& name) { return chassis.following.contains(name); }))
+    return "";
+  return fmt::format("OVN may unbind it, because {} is not seen to follow the database", join(next, " or "));
+}
+
+/// Why the gateway would stop working when it no longer has only its current chassis, or "".
+std::string why_gateway_stops(const GatewayChange& change, const std::string& active,
+                              const ChassisSeen& chassis) {
+  const auto& mappings = chassis.mappings;
+  if (!change.now.contains(active) || (!mappings && !change.may_have_guests)) return "";
+  const auto lacks_physnet = [&](const std::string& name) {
+    return !change.physnet.empty() && mappings && mappings->contains(name) &&
+           std::ranges::none_of(mappings->at(name), [&](const std::string& one) {
+             return one.starts_with(change.physnet + ':');
+           });
+  };
+  if (lacks_physnet(active)) return "";
+  if (change.next.contains(active)) return why_left_alone(change, active, chassis);
+  if (!mappings) return "kiln cannot see whether another chassis can hold it: " + mappings.error().text();
   // A member that outranks the active one is down.
+  Priorities next = change.next;
   std::erase_if(next, [&](const auto& one) {
-    return members.contains(one.first) && members.at(one.first) > members.at(active);
+    return change.now.contains(one.first) && change.now.at(one.first) > change.now.at(active);
   });
-  const std::string successor = first_existing(next, mappings());
-  if (successor.empty()) return fmt::format("works on {}, and none of its new chassis runs", active);
-  return lacks_physnet(successor)
-             ? fmt::format("works on {}, and {} lacks physical network {}", active, successor, physnet)
-             : "";
+  const std::string successor = first_existing(next, chassis);
+  if (successor.empty()) return "none of its new chassis runs";
+  if (lacks_physnet(successor)) return successor + " lacks physical network " + change.physnet;
+  if (!chassis.following.contains(successor)) return successor + " does not follow the database";
+  return why_left_alone(change, successor, chassis);
 }
 
 }  // namespace
 
-std::string why_gateways_stay(const Store& store, const RemoteSpec& southbound) {
-  std::optional<Mappings> read;
-  const auto mappings = [&]() -> const Mappings& {
-    return read ? *read : read.emplace(read_mappings(southbound));
-  };
-  std::string first;
-  std::vector<std::string> subjects;
+std::vector<GatewayChange> gateway_changes(const Store& store) {
+  std::vector<GatewayChange> changes;
   for (const Uuid& uuid : store.rows_with(Type::router))
     if (const std::optional<Object> router = store.load(Type::router, uuid))
-      for (const Uuid& row : store.rows_with(Type::port, "device_id", router->id())) {
-        const std::optional<Object> port = store.load(Type::port, row);
-        const std::string why = port ? why_gateway_stops(store, *port, *router, mappings) : "";
-        if (why.empty()) continue;
-        const std::string& name = text(router->doc, "name");
-        subjects.push_back("router/" + (name.empty() ? "router-" + router->id() : name));
-        if (first.empty()) first = "the gateway of " + subjects.back() + ' ' + why;
-      }
+      for (const Uuid& row : store.rows_with(Type::port, "device_id", router->id()))
+        if (const std::optional<Object> port = store.load(Type::port, row))
+          if (std::optional<GatewayChange> change = change_of(store, *port, *router))
+            changes.push_back(std::move(*change));
+  return changes;
+}
+
+std::string why_gateways_stay(const std::vector<GatewayChange>& changes, const ChassisSeen& chassis) {
+  std::string first;
+  std::vector<std::string> subjects;
+  for (const GatewayChange& change : changes) {
+    const std::string active = change.active.value_or(first_existing(change.now, chassis));
+    const std::string why = why_gateway_stops(change, active, chassis);
+    if (why.empty()) continue;
+    subjects.push_back(change.subject);
+    if (first.empty())
+      first = fmt::format("the gateway of {} works on {}, and {}", change.subject, active, why);
+  }
   return first.empty()
              ? ""
-             : first + "; to move it anyway, run `kiln provider sync" + options_to_accept(subjects) + '`';
+             : first + "; to change it anyway, run `kiln provider sync" + options_to_accept(subjects) + '`';
 }
 
 }  // namespace kiln::serve

@@ -1,14 +1,30 @@
 #pragma once
 
+#include <map>
+#include <optional>
 #include <string>
+#include <vector>
 
-#include "model/spec.h"
+#include "serve/chassis_probe.h"
 #include "serve/store/store.h"
 
 namespace kiln::serve {
 
-/// Why the server's own gateway nodes would take a working gateway from a router, and how to accept that; or
-/// "". A gateway may leave its chassis only for one that `southbound` shows to have the physical network.
-std::string why_gateways_stay(const Store& store, const RemoteSpec& southbound);
+/// A gateway that the server's own settings would give other chassis.
+struct GatewayChange {
+  using Priorities = std::map<std::string, int>;  ///< by chassis
+
+  std::string subject;  ///< "router/NAME"
+  std::string physnet;
+  Priorities now;
+  Priorities next;
+  std::optional<std::string> active;  ///< nothing before OVN 23.09, which does not report it
+  bool may_have_guests = true;
+};
+
+std::vector<GatewayChange> gateway_changes(const Store& store);
+
+/// Why the changes would take a working gateway from a router, and how to accept that; or "".
+std::string why_gateways_stay(const std::vector<GatewayChange>& changes, const ChassisSeen& chassis);
 
 }  // namespace kiln::serve

@@ -42,7 +42,8 @@ Result<> run_provider(const Configuration& configuration,
     if (!next) observers.log(next.error().text());
     return next ? std::optional(std::move(*next)) : std::nullopt;
   };
-  SettingsKeeper keeper(database, southbound, reloaded, observers.log);
+  SettingsKeeper keeper(database, {.northbound = northbound, .southbound = southbound}, reloaded,
+                        observers.log);
   // A second server that cannot listen must not change any row.
   return run_http_server(settings.provider, service, observers.log, [&] {
     keeper.start();

@@ -5,6 +5,7 @@
 #include <condition_variable>
 #include <cstddef>
 #include <mutex>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -63,10 +64,10 @@ void log_differences(const std::vector<Difference>& differences, const Log& log)
 
 }  // namespace
 
-SettingsKeeper::SettingsKeeper(Northbound& northbound, RemoteSpec southbound,
+SettingsKeeper::SettingsKeeper(Northbound& northbound, Databases databases,
                                std::function<std::optional<Settings>()> reload, Log log)
     : northbound_(northbound),
-      southbound_(std::move(southbound)),
+      databases_(std::move(databases)),
       reload_(std::move(reload)),
       log_(std::move(log)) {}
 
@@ -82,10 +83,18 @@ void SettingsKeeper::start() {
 }
 
 void SettingsKeeper::keep_working_gateways() {
+  std::vector<GatewayChange> changes;
   northbound_.exclusively([&](const Store& store, const ovsdb::Replica& /*replica*/) {
-    const std::string why = is_outdated(store) ? "" : why_gateways_stay(store, southbound_);
-    if (why.empty()) return;
-    log_(visible_text("keeping the previous gateway nodes: " + why));
+    if (!is_outdated(store)) changes = gateway_changes(store);
+  });
+  std::set<std::string> names;
+  for (const GatewayChange& change : changes)
+    for (const auto& [name, priority] : change.next)
+      if (change.active != "") names.insert(name);
+  const std::string why = names.empty() ? "" : why_gateways_stay(changes, probe_chassis(databases_, names));
+  if (why.empty()) return;
+  log_(visible_text("keeping the previous gateway nodes: " + why));
+  northbound_.exclusively([&](const Store& store, const ovsdb::Replica& /*replica*/) {
     // Without any nodes, the gateways stay as they are.
     const Settings& own = store.own_settings();
     const PublishedSettings kept = PublishedSettings{.text = own.shared}.with_gateways(

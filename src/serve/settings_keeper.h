@@ -6,7 +6,7 @@
 #include <optional>
 #include <thread>
 
-#include "model/spec.h"
+#include "serve/chassis_probe.h"
 #include "serve/northbound.h"
 #include "serve/settings.h"
 
@@ -21,8 +21,8 @@ namespace kiln::serve {
 class SettingsKeeper {
  public:
   /// `reload` returns the new settings once after each change of the configuration.
-  SettingsKeeper(Northbound& northbound, RemoteSpec southbound,
-                 std::function<std::optional<Settings>()> reload, Log log);
+  SettingsKeeper(Northbound& northbound, Databases databases, std::function<std::optional<Settings>()> reload,
+                 Log log);
 
   /// Reconciles, and from then on does so whenever it is needed.
   void start();
@@ -36,7 +36,7 @@ class SettingsKeeper {
   void try_to_reconcile();
 
   Northbound& northbound_;
-  const RemoteSpec southbound_;
+  const Databases databases_;
   const std::function<std::optional<Settings>()> reload_;
   const Log log_;
   bool must_publish_ = true;

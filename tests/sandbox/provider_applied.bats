@@ -41,8 +41,18 @@ api.create("ports", name="plain", network_id=named("networks", "web")["id"])'
   eventually 30 is_held_by sandbox
 }
 
+# plug_guest EXPRESSION: binds the port whose id the Python expression gives.
+plug_guest() {
+  local id
+  id=$(api "print($1)")
+  ovs-vsctl add-port br-int guest -- set Interface guest type=dummy "external_ids:iface-id=$id"
+  ovn-nbctl --timeout 60 wait-until Logical_Switch_Port "$id" up=true
+}
+
 is_held_by() { ovn-nbctl --bare --columns=status list Logical_Router_Port | grep -q "hosting-chassis=$1"; }
 gateways_are() { [ "$(ovn-nbctl --bare --columns=chassis_name list HA_Chassis | sort -u | xargs)" = "$1" ]; }
+# follow CHASSIS: makes a chassis without ovn-controller seem to follow the database.
+follow() { ovn-sbctl create Chassis_Private "name=$1" nb_cfg=1000000; }
 next_hops() { ovn-nbctl --bare --columns=nexthop list Logical_Router_Static_Route | xargs; }
 subnets() { api 'print(json.dumps(api.list("subnets", "fields=id&fields=cidr&fields=gateway_ip&fields=name&fields=shared")))'; }
 subnet_ids() { api 'print(sorted(subnet["id"] for subnet in api.list("subnets")))'; }
@@ -116,6 +126,15 @@ restart() {
   ovn-nbctl --bare --columns=logical_ip find NAT type=snat | grep -qx 10.2.0.0/24
 }
 
+# bats test_tags=extended
+@test "a split that puts a guest and its gateway into different subnets has advice that helps" {
+  cloud
+  plug_guest 'named("ports", "vm")["id"]'
+  sed -i 's|"10.0.0.0/24"|["10.0.0.0/25", "10.0.0.128/25"]|' "$file"
+  run -0 kiln plan
+  shows 'web/vm loses its gateway 10.0.0.1*another subnet than 10.0.0.200*leave both addresses in one subnet'
+}
+
 @test "a plan that leaves an address of the API without its subnet is refused" {
   cloud
   api 'api.create("ports", name="out", network_id=named("networks", "ext")["id"], fixed_ips=[{"ip_address": "203.0.113.63"}])'
@@ -125,6 +144,8 @@ restart() {
   [[ $(subnets) == *203.0.113.0/25* ]]
   run -0 apply --allow-loss 203.0.113.100 --allow-loss ext/out
   [[ $(subnets) == *203.0.113.0/26* ]]
+  run -0 kiln plan
+  shows '203.0.113.100*is not in a subnet'
 }
 
 @test "the DHCP options of a port follow those of its configured switch in the same apply" {
@@ -132,7 +153,7 @@ restart() {
   end_servers
   sed -i 's/^router = "edge"/&\ndns-servers = ["192.0.2.53"]/' "$file"
   run -0 apply
-  shows 'port vm*dns_server'
+  shows 'changed in switch web*DHCP options or physical network*port vm*dns_server'
   [ "$(ovn-nbctl --bare --columns=options list DHCP_Options | grep -c 192.0.2.53)" = 2 ]
   kiln provider sync --check
 }
@@ -166,15 +187,58 @@ restart() {
   gateways_are sandbox
   ovn-sbctl set Chassis other other_config:ovn-bridge-mappings=public:br-ex
   sed '/^\[southbound\]/,+1d' "$file" > blind.toml
-  guest=$(api 'print(api.list("floatingips")[0]["port_id"])')
-  ovs-vsctl add-port br-int guest -- set Interface guest type=dummy "external_ids:iface-id=$guest"
-  ovn-nbctl --timeout 60 wait-until Logical_Switch_Port "$guest" up=true
+  plug_guest 'api.list("floatingips")[0]["port_id"]'
   end_servers
   serve blind.toml
   grep 'cannot see whether another chassis can hold it: there is no \[southbound\]' "$log"
   gateways_are sandbox
+  follow other
   restart
   gateways_are other
+}
+
+# bats test_tags=extended
+@test "a reload gives a working gateway no chassis that is registered but dead, and the plan warns of a first standby" {
+  cloud
+  plug_guest 'api.list("floatingips")[0]["port_id"]'
+  ovn-sbctl chassis-add other geneve 127.0.0.9 -- set Chassis other other_config:ovn-bridge-mappings=public:br-ex \
+    -- create Chassis_Private name=other
+  save 's/^gateway-nodes = .*/gateway-nodes = ["other"]/'
+  grep 'other does not follow the database' "$log"
+  end_servers
+  sed -i 's/^gateway-nodes = .*/gateway-nodes = ["sandbox", "other"]/' "$file"
+  sed '/^\[southbound\]/,+1d' "$file" > blind.toml
+  for one in "$file" blind.toml; do
+    serve "$one"
+    grep 'OVN may unbind it, because other is not seen to follow' "$log"
+    end_servers
+  done
+  gateways_are sandbox
+  is_held_by sandbox
+  run -0 kiln plan
+  shows 'router/tenant gets its first standby'
+  run kiln provider sync < /dev/null
+  shows 'router/tenant gets its first standby'
+  ovn-sbctl chassis-del other
+  serve blind.toml
+  gateways_are 'other sandbox'
+}
+
+@test "a switch whose deletion is deferred keeps its subnet, and one that is deleted leaves no settings" {
+  existing_ovn
+  provider_configuration > empty.toml
+  printf '[switches.web]\nsubnet = "10.0.0.0/24"\n' | cat empty.toml - > "$file"
+  apply
+  ovn-nbctl lsp-add web foreign
+  printf '[switches.db]\nsubnet = "10.0.1.0/24"\n' | cat empty.toml - > "$file"
+  run -7 apply
+  shows 'switch db*10.0.1.0/24 with DHCP, MTU'
+  serve
+  [[ $(subnets) == *10.0.0.0/24* ]]
+  ovn-nbctl lsp-del foreign
+  run -0 apply
+  [[ $(subnets) != *10.0.0.0/24* ]]
+  assert_converged
 }
 
 @test "a server starts with a subnet that an earlier release has applied without telling it" {
@@ -254,6 +318,7 @@ while not os.path.exists("stop"):
   run -7 apply
   member_port() { api "assert Client('alice').create('ports', network_id=named('networks', 'front')['id'])['fixed_ips']"; }
   member_port
+  [ "$(ovn-nbctl --bare --columns=name find Logical_Switch_Port 'dhcpv4_options!=[]' | wc -w)" = 4 ]
   sed -i '/^\[provider\]/,/^\[southbound\]/{/^\[southbound\]/!d}' "$file"
   run -0 apply
   member_port
@@ -274,6 +339,7 @@ while not os.path.exists("stop"):
 @test "no repair deletes the records of objects whose rows have new UUIDs" {
   cloud
   end_servers
+  kiln backup --out first
   ovsdb-client backup "$OVN_NB_DB" > nb.backup
   ovsdb-client restore "$OVN_NB_DB" < nb.backup
   rows() { ovn-nbctl list NAT -- list DHCP_Options -- list ACL -- --columns=name,ports list Port_Group; }
@@ -285,6 +351,38 @@ while not os.path.exists("stop"):
   sed -i 's/203.0.113.1"/203.0.113.11"/' "$file"
   run kiln plan
   shows 'Deferred*provider-objects/cloud*another UUID'
+  sed -i 's/203.0.113.11"/203.0.113.1"/' "$file"
+  run -0 kiln restore first/* --db nb --name cloud
+  kiln provider sync --check
+  api 'named("routers", "tenant")'
+}
+
+# bats test_tags=extended
+@test "a restore brings back the ports of a switch that has since grown, or been deleted" {
+  cloud
+  end_servers
+  kiln backup --out first
+  cp "$file" first.toml
+  sed -i 's|10.0.0.0/24|10.0.0.0/23|' "$file"
+  apply
+  cp first.toml "$file"
+  run -0 kiln restore first/* --db nb --name cloud
+  kiln provider sync --check
+  assert_converged
+  ovn-nbctl ls-del web
+  run -0 kiln restore first/* --db nb --name cloud
+  [ "$(ovn-nbctl lsp-list web | wc -l)" = 3 ]
+  kiln provider sync --check
+  assert_converged
+}
+
+# bats test_tags=extended
+@test "a rename without moved names the objects of the API, and advises no deletion of their rows" {
+  cloud
+  sed -i 's/"ext"/"out"/; s/^\[switches.ext\]/[switches.out]/' "$file"
+  run kiln plan
+  shows 'objects of `kiln serve` use it*set `moved`'
+  [[ $output != *"ovn-nbctl clear"* ]]
 }
 
 # bats test_tags=extended
@@ -296,6 +394,14 @@ while not os.path.exists("stop"):
   sed '/^\[provider\]/,/^\[switches.web\]/{/^\[switches.web\]/!d}' with.toml > without.toml
   apply
   has_settings
+  provider_configuration > "$file"
+  apply
+  cp without.toml "$file"
+  sed -i '/^\[switches/,$d' "$file"
+  apply
+  run ! has_settings
+  cp with.toml "$file"
+  apply
   cp without.toml "$file"
   run -0 apply
   shows 'delete the settings of the network provider'

@@ -253,6 +253,7 @@ ExitCode sync_provider(const Wanted& wanted, const Arguments& arguments, World& 
   const std::string objects = count_of(changed, "object", "objects");
   if (changed > 0) {
     const bool is_only_outdated = std::ranges::all_of(found.differences, &serve::Difference::is_outdated);
+    if (is_only_outdated) screen.result("These rows work. They are as an earlier release wrote them.\n");
     if (arguments.check) return is_only_outdated ? ExitCode::done : ExitCode::pending;
     if (engine::needs_apply(desired, found))
       return screen.fail(ExitCode::failed, "the configuration has other gateway nodes than the servers use",
@@ -267,6 +268,7 @@ ExitCode sync_provider(const Wanted& wanted, const Arguments& arguments, World& 
       return screen.fail(ExitCode::failed, "cannot find the losses: " + judged.error().text(), kUnchanged);
     if (const auto refusal = engine::check_losses(*judged)) return terminal.end(*refusal);
     for (const Loss& loss : judged->losses) screen.result(visible_text("! " + loss.text()) + '\n');
+    for (const std::string& warning : judged->warnings) screen.result(visible_text("! " + warning) + '\n');
     if (!arguments.auto_approve && !terminal.agrees_to("Correct the rows of " + objects + "? [y/N] "))
       return ExitCode::gate_closed;
     const Result<> written = engine::correct_provider_rows(desired, std::move(found), !arguments.auto_approve,

@@ -72,6 +72,8 @@ struct Losses {
   std::vector<Loss> all;
   std::vector<Impact> impacts;
   std::vector<std::string> renamed_names;  ///< the DNS names of guests that follow a rename
+  /// The routers whose gateway has run on only one chassis and gets more, by that chassis.
+  std::map<std::string, std::vector<std::string>> first_standbys;
   std::vector<Harm> harms;
   std::vector<GatewayMove> moves;
 };

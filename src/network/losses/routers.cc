@@ -47,6 +47,11 @@ std::string first_running(const Version& version, const Gateway& gateway) {
       .value_or("");
 }
 
+std::ptrdiff_t count_running(const Version& version, const Gateway& gateway) {
+  return std::ranges::count_if(gateway.candidates,
+                               [&](const Candidate& one) { return runs(version, one.chassis); });
+}
+
 /// The rows that say where a gateway runs.
 void add_placement(const Model& model, const Gateway& gateway, std::vector<const Row*>& rows) {
   rows.push_back(&gateway.row());
@@ -245,6 +250,8 @@ class RouterLosses {
     if (fault.empty() && is_sound && successor == active && to_.usage.interrupted.contains(active))
       return check_interruption(gateway, next, active, name);
     if (fault.empty()) {
+      if (is_seen && count_running(to_.before, gateway) == 1 && count_running(to_.after, next) > 1)
+        to_.found.first_standbys[successor].push_back(subject_);
       if (successor != active) to_.found.moves.push_back({std::move(rows), successor, gateway.row().uuid});
       return;
     }
