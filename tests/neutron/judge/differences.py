@@ -378,6 +378,11 @@ def first_fault(case):
         return "provider:segmentation_id" in case.ours.message
     if case.where == "PUT ports" and "associated to a floating ip" in case.theirs.message:
         return case.ours.error in ("IpAddressInUse", "IpAddressGenerationFailure")
+    if statuses(case) == (404, 409) and case.theirs.error.endswith("NotFound"):
+        # A conflict, and an object that the caller cannot see.
+        hidden = [case.cloud.find(name) for name in NAME.findall(case.theirs.message)]
+        if any(not one or not is_callers(case, one) for one in hidden):
+            return True
     if case.ours.error == "NetworkSubnetPoolAffinityError":
         subnets = case.cloud.all("subnet", network_id=case.request.given["network_id"])
         return both_refuse(case) and any(subnet["subnetpool_id"] for subnet in subnets)
