@@ -190,7 +190,7 @@ Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& r
   resources::ResourcesToPlan made = resources::make_resources_to_plan(desired, placement, facts);
   // Every wanted thing is a resource, and so is everything of ours that is no longer wanted.
   const resources::Context context(desired, placement, facts);
-  add_provider_objects(context, made.resources, random);
+  add_provider_objects(context, made.resources, held, random);
   std::vector<std::string> of_pauses = warnings_of_pauses(desired, made);
   const std::map<HostName, std::string> silent = silent_nodes(desired, facts);
   const auto why_not = [&](const Change& change) -> std::optional<Hindrance> {
@@ -221,6 +221,12 @@ Result<Plan> plan_holding(const RunInput& desired, const Facts& facts, Random& r
   HeldChanges more = held_for_protection(plan, context);
   if (more.empty()) more = held_for_security(plan, desired);
   if (more.empty()) more = held_for_rollout(plan, context);
+  // The provider's settings need not wait for the deletion of a switch that stays.
+  if (const Change* rows = plan.find_change(resources::provider_rows_id(desired.cluster.name));
+      more.empty() && rows != nullptr && rows->verb == Verb::defer) {
+    more = deferred_switches(plan);
+    std::erase_if(more, [&](const auto& one) { return held.contains(one.first); });
+  }
   if (!more.empty()) {
     more.insert(held.begin(), held.end());
     return plan_holding(desired, facts, random, more);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <list>
 #include <map>
 #include <memory>
@@ -52,7 +53,7 @@ std::string switch_attribute(const std::string& mark) {
   return kSwitchAttribute + mark.substr(mark.find('/') + 1);
 }
 
-/// "203.0.113.0/24 via 203.0.113.1 with DHCP from 203.0.113.10-203.0.113.99"
+/// "203.0.113.0/24 via 203.0.113.1 with DHCP, pool 203.0.113.10-203.0.113.99"
 std::string subnet_text(const Json& subnet) {
   std::string line = serve::text(subnet, "cidr");
   if (const std::string& gateway = serve::text(subnet, "gateway_ip"); !gateway.empty())
@@ -99,16 +100,6 @@ State hidden_changes(const Json& published, const Json& next) {
   return changes;
 }
 
-/// An apply leaves a switch in the settings while it exists, because its deletion may be deferred or fail.
-void forget_deleted_switches(Json& settings, const Facts& facts) {
-  const RowsSeen* const switches = resources::rows_seen(facts, catalog::logical_switch());
-  if (switches == nullptr || !member(settings, "networks").is_object()) return;
-  std::erase_if(settings["networks"].get_ref<Json::object_t&>(), [&](const auto& one) {
-    const std::optional<Uuid> id = Uuid::parse(serve::text(one.second, "id"));
-    return switches->owned(one.first).empty() && !(id && switches->rows().contains(*id));
-  });
-}
-
 /// Both are results of state_of().
 bool has_all_switches(const State& seen, const State& wanted) {
   return std::ranges::all_of(wanted, [&](const auto& one) {
@@ -139,7 +130,8 @@ struct RowsToFollow {
   rows::Overlay rows;
   std::vector<resources::Need> needs;
 
-  RowsToFollow(const resources::Context& context, const resources::Resources& all, Random& random)
+  RowsToFollow(const resources::Context& context, const resources::Resources& all, const HeldChanges& held,
+               Random& random)
       : rows(resources::northbound_rows(context.facts)) {
     const ResourceId gateways = resources::provider_gateways_id(context.desired.cluster.name);
     needs = {{resources::listener_id(Database::northbound), "the northbound database must exist first"},
@@ -152,7 +144,7 @@ struct RowsToFollow {
       if (port.text("type") == "localnet") localnets.insert(resources::row_id(port));
     for (const auto& resource : all)
       if (resource->id().kind == catalog::logical_switch().name &&
-          (context.options.destroys || resource->wanted()))
+          (resource->wanted() || !held.contains(resource->id())))
         add(*resource, context.facts, random);
     // A DHCP option set is deleted only after the provider's ports have left it.
     for (const auto& resource : all)
@@ -171,9 +163,7 @@ struct RowsToFollow {
       for (Action& action : step.actions)
         if (auto* const transact = std::get_if<Transact>(&action))
           rows.apply(transactions.emplace_back(std::move(transact->transaction)));
-    // A switch that can be deleted has no port of the provider.
-    if (change.verb != Verb::remove || change.id.kind != catalog::logical_switch().name)
-      needs.push_back({change.id, "the rows of the network provider depend on it"});
+    needs.push_back({change.id, "the rows of the network provider depend on it"});
   }
 
   std::map<Uuid, serve::SwitchMarks> switches(const Facts& facts) const {
@@ -190,14 +180,14 @@ struct RowsToFollow {
 
 class ProviderObjectsResource : public resources::Resource {
  public:
-  /// `published` is the text of `record`, parsed.
-  ProviderObjectsResource(const resources::Context& context, const resources::Resources& others,
-                          const PublishedSettings& record, const Json& published, Random& random)
+  /// `published` is the text of `record`, parsed. `follow` is called only if the rows are known.
+  ProviderObjectsResource(const resources::Context& context, const std::function<RowsToFollow()>& follow,
+                          const PublishedSettings& record, const Json& published)
       : Resource(resources::provider_rows_id(context.desired.cluster.name), kCluster,
                  context.desired.provider.places.self) {
     if (const auto why = resources::why_unknown(context.facts, store_probes()))
       seen_ = Unknown{*why};
-    else if (const Result<> compared = compare(context, others, record, published, random); !compared)
+    else if (const Result<> compared = compare(context, follow(), record, published); !compared)
       seen_ = resources::Foreign{compared.error().text(), Reason::not_possible};
   }
 
@@ -218,10 +208,9 @@ class ProviderObjectsResource : public resources::Resource {
   }
 
  private:
-  Result<> compare(const resources::Context& context, const resources::Resources& others,
-                   const PublishedSettings& record, const Json& published, Random& random) {
+  Result<> compare(const resources::Context& context, RowsToFollow planned, const PublishedSettings& record,
+                   const Json& published) {
     const Facts& facts = context.facts;
-    RowsToFollow planned(context, others, random);
     needs_ = std::move(planned.needs);
     const Desired& desired = context.desired;
     const bool has_table =
@@ -255,8 +244,9 @@ class ProviderObjectsResource : public resources::Resource {
         has_all_switches(*seen, *wanted_))
       wanted_ = *seen;
     const bool has_no_switches = next["networks"].empty();
-    if (seen == nullptr ? is_idle || has_no_switches
-                        : is_left_over || (has_no_switches && context.options.destroys)) {
+    const bool is_emptied =
+        has_no_switches && (context.options.destroys || !member(published, "networks").empty());
+    if (seen == nullptr ? is_idle || has_no_switches : is_left_over || is_emptied) {
       wanted_.reset();
       transaction_ = {ovsdb::Delete{catalog::dns().table, ovsdb::by_uuid(PublishedSettings::row_uuid())}};
     }
@@ -307,20 +297,28 @@ bool is_in_a_subnet(const Json& settings, const network::Row& on, const Ip& ip) 
 }  // namespace
 
 void add_provider_objects(const resources::Context& context, resources::Resources& resources,
-                          Random& random) {
+                          const HeldChanges& held, Random& random) {
   const Desired& desired = context.desired;
   if (!manages_rows(desired, context.placement) || !desired.network_errors.empty()) return;
   const std::optional<PublishedSettings> record = PublishedSettings::read(settings_row(context.facts));
-  Json published = settings_in(record);
+  const Json published = settings_in(record);
   bool is_responsible = desired.provider.is_configured();
   for (const auto& [mark, network] : member(published, "networks").items())
     is_responsible = is_responsible || read_owner_mark(desired.cluster.name, mark);
-  forget_deleted_switches(published, context.facts);
   const bool is_upgrade = !serve::flag(published, serve::kAppliedKey) ||
                           serve::number(published, serve::kDefaultsKey) < kCurrentDefaults;
   if (is_responsible && !(is_upgrade && context.options.leaves_upgrades))
     resources.push_back(std::make_unique<ProviderObjectsResource>(
-        context, resources, record.value_or(PublishedSettings()), published, random));
+        context, [&] { return RowsToFollow(context, resources, held, random); },
+        record.value_or(PublishedSettings()), published));
+}
+
+HeldChanges deferred_switches(const Plan& plan) {
+  HeldChanges held;
+  for (const Change& change : plan.changes)
+    if (change.verb == Verb::defer && change.id.kind == catalog::logical_switch().name)
+      held.emplace(change.id, Hindrance(change.reason, change.why));
+  return held;
 }
 
 std::vector<Loss> stranded_addresses(const resources::Context& context, const network::Model& after) {
@@ -340,7 +338,7 @@ std::vector<Loss> stranded_addresses(const resources::Context& context, const ne
       if (is_in_a_subnet(now, *port.parent, ip) && !is_in_a_subnet(next, *later->parent, ip))
         losses.push_back(
             {held.empty() ? port.parent->label() + '/' + resources::name_for_people(port) : ip.text(),
-             "the subnet of its address " + ip.text(),
+             held.empty() ? "the subnet of its address " + ip.text() : "its subnet",
              "no subnet of the switch will have this address of the API",
              "keep a subnet that has it, or first move or delete the object through the API",
              Loss::Status::refused});

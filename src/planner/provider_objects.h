@@ -21,8 +21,11 @@ class Store;
 
 namespace kiln::planner {
 
-/// Adds the resource to the others, whose changes it builds on.
-void add_provider_objects(const resources::Context& context, resources::Resources& resources, Random& random);
+/// Adds the resource to the others, whose changes it builds on. A switch whose deletion is `held` stays in
+/// the settings.
+void add_provider_objects(const resources::Context& context, resources::Resources& resources,
+                          const HeldChanges& held, Random& random);
+HeldChanges deferred_switches(const Plan& plan);
 
 /// A loss for each address of the API that the plan leaves without a subnet. These need --allow-loss under
 /// any setting, because the API cannot repair them. `after` has the planned rows.

@@ -75,7 +75,7 @@ class Judge {
     const resources::Placement placement = resources::place(desired, facts, problems);
     resources_ = resources::make_resources(desired, placement, facts);
     if (plan.find_change(resources::provider_rows_id(plan.cluster)) != nullptr)
-      add_provider_objects({desired, placement, facts}, resources_, random);
+      add_provider_objects({desired, placement, facts}, resources_, deferred_switches(plan), random);
     for (const auto& resource : resources_) by_id_[resource->id()] = resource.get();
     for (Change& change : diff(resources_, facts)) now_[change.id] = std::move(change);
     if (!forget_databases(plan)) return;

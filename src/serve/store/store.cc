@@ -279,12 +279,14 @@ void Store::index_declared_subnets(const Uuid& network) {
 const DeclaredNetwork* Store::declared(const Uuid& network) const {
   const std::string* const mark = rows::mark_of(columns_of(catalog::logical_switch(), network));
   if (mark == nullptr || mark->starts_with(kApiOwner)) return nullptr;
-  if (const auto known = settings_.declared.find(*mark); known != settings_.declared.end())
-    return &known->second;
-  // An apply has renamed or created the switch, and has yet to publish that.
   const std::string id = network.text();
-  for (const auto& [earlier, known] : settings_.declared)
-    if (known.id == id) return &known;
+  const auto named = settings_.declared.find(*mark);
+  const DeclaredNetwork* const known = named == settings_.declared.end() ? nullptr : &named->second;
+  if (known != nullptr && (known->id.empty() || known->id == id)) return known;
+  // An apply has renamed or created the switch, and has yet to publish that.
+  for (const auto& [earlier, other] : settings_.declared)
+    if (other.id == id) return &other;
+  if (known != nullptr) return known;
   return own_.declared.contains(*mark) ? &own_.declared.at(*mark) : nullptr;
 }
 
