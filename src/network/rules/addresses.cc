@@ -143,7 +143,9 @@ void check_gateway_of(Report& report, const Row& port, const Ip& ip, const std::
                                port.label(), port.parent->label(), ip.text()));
   finding.about(ip.text())
       .note("the switch is defined here", *port.parent, "subnet")
-      .advise("delete the port through the API first, or keep the subnet and its router");
+      .advise(
+          "delete the port through the API first, or keep the subnet and its router; for a renamed switch, "
+          "set `moved`");
   finding.prerequisite = route;
   // Its gateway may be a physical router.
   if (!gateway && !report.model.localnets_of(*port.parent).empty()) finding.severity = Health::warn;

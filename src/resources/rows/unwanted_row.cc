@@ -155,9 +155,10 @@ class UnwantedRow : public Resource {
       for (const Uuid& held : column(row, below->held_in).as_uuids())
         if (const ovsdb::Row* child = find_row(rows_seen(facts, *below), held);
             below->keeps_parent && child != nullptr && is_of(*child, kApiOwner))
-          return fail(ErrorCode::failed,
-                      "objects of `kiln serve` use it; delete them through the API first, "
-                      "or for a rename, set `moved`");
+          return fail(ErrorCode::failed, "objects of `kiln serve` use it, such as " +
+                                             rows::mark_of(*child)->substr(std::strlen(kApiOwner) + 1) +
+                                             "; delete them through the API first; for a rename, set `moved` "
+                                             "before the new name is applied");
     return {};
   }
 

@@ -186,6 +186,9 @@ class RouterPortRows {
       const Object* subnet = call_.draft.get(Type::subnet, text(fixed, "subnet_id"));
       if (subnet == nullptr) return rows_.keep_rows("its subnet is missing");
       const Ip ip = ip_in(fixed, "ip_address");
+      if (!prefix_in(subnet->doc, "cidr").contains(ip))
+        return rows_.keep_rows("its address " + ip.text() +
+                               " is outside its subnet; give it another one through the API");
       addresses.push_back(cidr_text({ip, prefix_in(subnet->doc, "cidr").length}));
       if (ip.v6 && !is_gateway() &&
           (settings_.is_ovirt || !subnet->doc.at("ipv6_ra_mode").is_null() ||
