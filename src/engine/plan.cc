@@ -125,8 +125,7 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
     rules.get();
   }
   planner::PlanLosses found = planner::losses_of(planned.plan, *context, *rows);
-  if (observe_more(planned, planner::gateway_probes_of(planned.plan, *context, *rows, found.moves), seams,
-                   limits))
+  if (observe_more(planned, planner::gateway_probes_of(planned.plan, *context, *rows, found), seams, limits))
     found = planner::losses_of(planned.plan, *context, *rows);
   if (source) judge_saved_plan(planned.plan, *context, found);
   if (!source && !found.harmful.empty()) KILN_TRY(defer_harm(planned, *context, rows, found, seams.random));

@@ -17,6 +17,7 @@
 #include "health/gateway_state.h"
 #include "health/link_checks.h"
 #include "health/live_network.h"
+#include "health/works.h"
 #include "model/certified.h"
 #include "network/losses/losses.h"
 #include "planner/chassis_rollout.h"
@@ -271,6 +272,12 @@ network::Losses compare_with_live(const Plan& plan, const resources::Context& co
     const Duty* duty = duty_of(gateway);
     return duty == nullptr ? "" : duties->why_move_is_missed(*duty);
   };
+  // The steps test kiln's own nodes.
+  usage.is_behind = [&](const std::string& chassis, const std::string& other) {
+    const auto* reached = context.facts.seen<RowsSeen>(kCluster, health::chassis_sequence_look());
+    return reached != nullptr && context.desired.nodes.empty() && context.desired.mode() != Mode::sandbox &&
+           health::reached_by(*reached, chassis) < health::reached_by(*reached, other);
+  };
   usage.replugging = [&](const network::Gateway& gateway) {
     const Duty* duty = duty_of(gateway);
     return duty == nullptr ? "" : duties->replugging(*duty, duty->active, false);
@@ -360,6 +367,7 @@ PlanLosses losses_of(const Plan& plan, const resources::Context& context, const 
   PlanLosses result;
   result.losses = std::move(found.all);
   result.impacts = std::move(found.impacts);
+  result.has_new_gateway_chassis = !found.moves.empty() || !found.first_standbys.empty();
   if (!found.renamed_names.empty())
     result.warnings.push_back("these DNS names of running guests follow the rename, and stop resolving: " +
                               join(found.renamed_names, ", ") +
@@ -430,9 +438,11 @@ bool needs_bindings(const Plan& plan, const Desired& desired) {
 }
 
 std::vector<Probe> gateway_probes_of(const Plan& plan, const resources::Context& context,
-                                     const health::PlannedRows& rows, const std::vector<PlannedMove>& moves) {
+                                     const health::PlannedRows& rows, const PlanLosses& found) {
+  if (context.desired.nodes.empty() && found.has_new_gateway_chassis && health::live_bindings(context))
+    return {{kCluster, health::chassis_sequence_look()}};
   std::set<HostName> nodes;
-  for (const PlannedMove& move : moves) nodes.insert(move.to);
+  for (const PlannedMove& move : found.moves) nodes.insert(move.to);
   for (const auto& [node, steps] : steps_by_node(plan))
     if (std::ranges::any_of(steps, [](const NodeStep& step) { return step.effect >= Effect::changes; }))
       nodes.insert(node);

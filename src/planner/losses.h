@@ -19,6 +19,7 @@ struct PlanLosses {
   std::vector<std::string> warnings;
   HeldChanges harmful;  ///< the changes of the plan that are wrong under any setting
   std::vector<PlannedMove> moves;
+  bool has_new_gateway_chassis = false;  ///< a gateway moves, or gets its first standby
 };
 
 /// Without the southbound database, a node's interfaces and the column `up` stand in for the bindings.
@@ -34,6 +35,6 @@ bool needs_bindings(const Plan& plan, const Desired& desired);
 /// The probes of the gateways that the plan changes or moves. With their facts, losses_of() also knows which
 /// of them work.
 std::vector<Probe> gateway_probes_of(const Plan& plan, const resources::Context& context,
-                                     const health::PlannedRows& rows, const std::vector<PlannedMove>& moves);
+                                     const health::PlannedRows& rows, const PlanLosses& found);
 
 }  // namespace kiln::planner

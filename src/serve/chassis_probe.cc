@@ -60,7 +60,8 @@ decltype(ChassisSeen::mappings) read_mappings(const Connection& southbound) {
 
 }  // namespace
 
-ChassisSeen probe_chassis(const Databases& databases, const std::set<std::string>& names) {
+ChassisSeen probe_chassis(const Databases& databases, const std::set<std::string>& names,
+                          const std::stop_token& stop) {
   const Connection northbound = connect_to(databases.northbound, Database::northbound);
   const Connection southbound = connect_to(databases.southbound, Database::southbound);
   ChassisSeen seen{.mappings = read_mappings(southbound), .following = {}};
@@ -72,13 +73,19 @@ ChassisSeen probe_chassis(const Databases& databases, const std::set<std::string
     return seen.may_exist(name) && !seen.following.contains(name);
   };
   const auto end = std::chrono::steady_clock::now() + kFollowTimeout;
-  while (asked > 0 && std::ranges::any_of(names, is_behind) && std::chrono::steady_clock::now() < end) {
+  while (asked > 0 && !stop.stop_requested() && std::ranges::any_of(names, is_behind) &&
+         std::chrono::steady_clock::now() < end) {
     std::this_thread::sleep_for(kInterval);
-    if (!seen.mappings && global_number(northbound, "hv_cfg") >= asked) seen.following = names;
-    for (const auto& [uuid, row] :
-         read_table(southbound, Database::southbound, "Chassis_Private", {"name", "nb_cfg"})
-             .value_or(ovsdb::Table()))
-      if (number_of(row, "nb_cfg") >= asked) seen.following.insert(text_in(row, "name"));
+    const ovsdb::Table reports =
+        read_table(southbound, Database::southbound, "Chassis_Private", {"name", "nb_cfg"})
+            .value_or(ovsdb::Table());
+    const std::int64_t slowest = seen.mappings ? 0 : global_number(northbound, "hv_cfg");
+    // A higher number is from an earlier northbound database.
+    const std::int64_t latest = global_number(northbound, "nb_cfg");
+    const auto is_answer = [&](std::int64_t number) { return asked <= number && number <= latest; };
+    if (is_answer(slowest)) seen.following = names;
+    for (const auto& [uuid, row] : reports)
+      if (is_answer(number_of(row, "nb_cfg"))) seen.following.insert(text_in(row, "name"));
   }
   return seen;
 }

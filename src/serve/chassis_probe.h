@@ -2,6 +2,7 @@
 
 #include <map>
 #include <set>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,7 @@ struct ChassisSeen {
 
 /// A chassis that has lost power stays registered. This increments nb_cfg, and waits up to 10 seconds until
 /// the chassis in `names` report it. Without a southbound database, they follow only if all chassis do.
-ChassisSeen probe_chassis(const Databases& databases, const std::set<std::string>& names);
+ChassisSeen probe_chassis(const Databases& databases, const std::set<std::string>& names,
+                          const std::stop_token& stop);
 
 }  // namespace kiln::serve

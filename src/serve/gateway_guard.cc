@@ -61,11 +61,8 @@ std::optional<GatewayChange> change_of(const Store& store, const Object& port, c
   if (change.now.empty() || change.next.empty() ||
       std::ranges::equal(change.now | std::views::keys, change.next | std::views::keys))
     return std::nullopt;
-  const RowKind& kind = catalog::logical_router_port();
-  for (const Uuid& uuid : store.named(kind, router_port_name(port.id())))
-    if (store.has_column(kind.table, "status"))
-      change.active =
-          ovsdb::column(store.columns_of(kind, uuid), "status").at("hosting-chassis").value_or("");
+  change.port = port.id();
+  change.active = hosting_chassis(store, port.id());
   change.may_have_guests = may_have_guests(store, router);
   return change;
 }
@@ -84,7 +81,8 @@ std::string why_left_alone(const GatewayChange& change, const std::string& holde
   if (next.empty() || (!now.empty() && std::ranges::includes(next, now)) ||
       std::ranges::any_of(next, [&](const std::string& name) { return chassis.following.contains(name); }))
     return "";
-  return fmt::format("OVN may unbind it, because {} is not seen to follow the database", join(next, " or "));
+  return fmt::format("it would need a BFD session, but ovn-controller on {} is not seen to answer",
+                     join(next, " or "));
 }
 
 /// Why the gateway would stop working when it no longer has only its current chassis, or "".
@@ -109,11 +107,18 @@ std::string why_gateway_stops(const GatewayChange& change, const std::string& ac
   const std::string successor = first_existing(next, chassis);
   if (successor.empty()) return "none of its new chassis runs";
   if (lacks_physnet(successor)) return successor + " lacks physical network " + change.physnet;
-  if (!chassis.following.contains(successor)) return successor + " does not follow the database";
+  if (!chassis.following.contains(successor)) return "ovn-controller on " + successor + " does not answer";
   return why_left_alone(change, successor, chassis);
 }
 
 }  // namespace
+
+std::optional<std::string> hosting_chassis(const Store& store, const std::string& port) {
+  const RowKind& kind = catalog::logical_router_port();
+  const std::vector<Uuid> rows = store.named(kind, router_port_name(port));
+  if (rows.empty() || !store.has_column(kind.table, "status")) return std::nullopt;
+  return ovsdb::column(store.columns_of(kind, rows.front()), "status").at("hosting-chassis").value_or("");
+}
 
 std::vector<GatewayChange> gateway_changes(const Store& store) {
   std::vector<GatewayChange> changes;

@@ -15,12 +15,16 @@ struct GatewayChange {
   using Priorities = std::map<std::string, int>;  ///< by chassis
 
   std::string subject;  ///< "router/NAME"
+  std::string port;     ///< its id
   std::string physnet;
   Priorities now;
   Priorities next;
-  std::optional<std::string> active;  ///< nothing before OVN 23.09, which does not report it
+  std::optional<std::string> active;  ///< see hosting_chassis()
   bool may_have_guests = true;
 };
+
+/// "" if the gateway is unbound. Nothing if it does not exist, or before OVN 23.09, which does not report it.
+std::optional<std::string> hosting_chassis(const Store& store, const std::string& port);
 
 std::vector<GatewayChange> gateway_changes(const Store& store);
 

@@ -22,6 +22,8 @@ namespace {
 constexpr Duration kKeeperInterval{250};
 /// Long enough for a server to restart, or to find a new leader.
 constexpr Duration kAbandonedAfter{5000};
+/// Long enough for a new BFD session and the claim of a gateway.
+constexpr Duration kTrialLength{10000};
 
 std::string lock_of_settings(const std::string& text) {
   return "kiln_api_" + keyed_digest("settings", text).substr(0, 32);
@@ -82,30 +84,67 @@ void SettingsKeeper::start() {
   thread_ = std::jthread([this](const std::stop_token& stop) { keep(stop); });
 }
 
-void SettingsKeeper::keep_working_gateways() {
-  std::vector<GatewayChange> changes;
+bool SettingsKeeper::take_reload() {
+  std::optional<Settings> changed = reload_ ? reload_() : std::nullopt;
+  if (changed)
+    northbound_.exclusively([&](const Store& /*store*/, const ovsdb::Replica& /*replica*/) {
+      northbound_.replace_settings(std::move(*changed));
+    });
+  return changed.has_value();
+}
+
+void SettingsKeeper::keep_gateways(const network::ProviderGateways& gateways) {
   northbound_.exclusively([&](const Store& store, const ovsdb::Replica& /*replica*/) {
-    if (!is_outdated(store)) changes = gateway_changes(store);
-  });
-  std::set<std::string> names;
-  for (const GatewayChange& change : changes)
-    for (const auto& [name, priority] : change.next)
-      if (change.active != "") names.insert(name);
-  const std::string why = names.empty() ? "" : why_gateways_stay(changes, probe_chassis(databases_, names));
-  if (why.empty()) return;
-  log_(visible_text("keeping the previous gateway nodes: " + why));
-  northbound_.exclusively([&](const Store& store, const ovsdb::Replica& /*replica*/) {
-    // Without any nodes, the gateways stay as they are.
     const Settings& own = store.own_settings();
-    const PublishedSettings kept = PublishedSettings{.text = own.shared}.with_gateways(
-        store.published() ? store.settings().gateways : network::ProviderGateways());
+    const PublishedSettings kept = PublishedSettings{.text = own.shared}.with_gateways(gateways);
     northbound_.replace_settings(own.with_shared(kept.text).value_or(own));
   });
 }
 
+void SettingsKeeper::judge_gateways() {
+  Trial trial;
+  northbound_.exclusively([&](const Store& store, const ovsdb::Replica& /*replica*/) {
+    if (!is_outdated(store)) trial.changes = gateway_changes(store);
+    // Without any nodes, the gateways stay as they are.
+    if (store.published()) trial.previous = store.settings().gateways;
+  });
+  std::erase_if(trial.changes, [](const GatewayChange& one) { return one.active == ""; });
+  if (trial.changes.empty()) return;
+  std::set<std::string> names;
+  for (const GatewayChange& change : trial.changes)
+    for (const auto& [name, priority] : change.next) names.insert(name);
+  const std::string why = why_gateways_stay(trial.changes, probe_chassis(databases_, names, stop_));
+  // The probe may have taken long.
+  if (!is_starting_ && take_reload()) return judge_gateways();
+  if (!why.empty()) {
+    log_(visible_text("keeping the previous gateway nodes: " + why));
+    return keep_gateways(trial.previous);
+  }
+  trial.end = std::chrono::steady_clock::now() + kTrialLength;
+  trial_ = std::move(trial);
+}
+
+bool SettingsKeeper::undoes_trial() {
+  if (!trial_ || std::chrono::steady_clock::now() < trial_->end) return false;
+  Trial trial = *std::exchange(trial_, std::nullopt);
+  northbound_.exclusively([&](const Store& store, const ovsdb::Replica& /*replica*/) {
+    // Settings that a person has applied since then stay.
+    const bool is_own = store.published() && store.published()->is_from_server && !has_other_settings(store);
+    std::erase_if(trial.changes, [&](const GatewayChange& one) {
+      return !is_own || !one.may_have_guests || hosting_chassis(store, one.port) != "";
+    });
+  });
+  if (trial.changes.empty()) return false;
+  log_(visible_text("returning to the previous gateway nodes: no chassis holds the gateway of " +
+                    trial.changes.front().subject + "; check the tunnels between the new ones, and reload"));
+  keep_gateways(trial.previous);
+  return true;
+}
+
 Outcome<> SettingsKeeper::publish_and_reconcile() {
+  if (must_judge_) judge_gateways();
+  must_judge_ = false;
   if (must_publish_) {
-    keep_working_gateways();
     KILN_TRY(northbound_.write(
         guarded([&](const Draft& draft) { return publish_settings(draft, is_starting_); })));
   }
@@ -153,17 +192,15 @@ void SettingsKeeper::follow_database() {
 }
 
 void SettingsKeeper::keep(const std::stop_token& stop) {
+  stop_ = stop;
   std::mutex mutex;
   std::unique_lock lock(mutex);
   std::condition_variable_any stopped;
   while (!stopped.wait_for(lock, stop, kKeeperInterval, [&] { return stop.stop_requested(); }))
     survive(log_, "keeping the settings", [&] {
-      std::optional<Settings> changed = reload_ ? reload_() : std::nullopt;
-      const bool is_needed = changed || (!due_ && is_abandoned());
-      if (changed)
-        northbound_.exclusively([&](const Store& /*store*/, const ovsdb::Replica& /*replica*/) {
-          northbound_.replace_settings(std::move(*changed));
-        });
+      const bool has_new_settings = take_reload() || (!due_ && is_abandoned());
+      const bool is_needed = has_new_settings || undoes_trial();
+      must_judge_ = must_judge_ || has_new_settings;
       must_publish_ = must_publish_ || is_needed;
       follow_database();
       if (is_needed || (due_ && std::chrono::steady_clock::now() >= *due_)) try_to_reconcile();

@@ -4,9 +4,11 @@
 #include <cstddef>
 #include <functional>
 #include <optional>
+#include <stop_token>
 #include <thread>
+#include <vector>
 
-#include "serve/chassis_probe.h"
+#include "serve/gateway_guard.h"
 #include "serve/northbound.h"
 #include "serve/settings.h"
 
@@ -28,10 +30,23 @@ class SettingsKeeper {
   void start();
 
  private:
+  /// A change of the gateway nodes. Only its result shows whether their tunnels work.
+  struct Trial {
+    std::vector<GatewayChange> changes;
+    network::ProviderGateways previous;
+    Instant end;
+  };
+
   void keep(const std::stop_token& stop);
   bool is_abandoned();
   void follow_database();
-  void keep_working_gateways();
+  /// True if the configuration has changed.
+  bool take_reload();
+  /// Replaces the gateway nodes in the server's own settings.
+  void keep_gateways(const network::ProviderGateways& gateways);
+  void judge_gateways();
+  /// True if a trial has ended with an unbound gateway, so that the previous nodes must be published.
+  bool undoes_trial();
   Outcome<> publish_and_reconcile();
   void try_to_reconcile();
 
@@ -39,10 +54,13 @@ class SettingsKeeper {
   const Databases databases_;
   const std::function<std::optional<Settings>()> reload_;
   const Log log_;
+  bool must_judge_ = true;
   bool must_publish_ = true;
   bool is_starting_ = true;
   std::optional<Instant> due_;  ///< when to reconcile next
   std::optional<Instant> abandoned_since_;
+  std::optional<Trial> trial_;
+  std::stop_token stop_;  ///< of the thread
   std::size_t dhcp_changes_ = 0;
   std::atomic<std::size_t> settings_changes_ = 0;  ///< at the last reconciliation
   std::jthread thread_;

@@ -33,19 +33,25 @@ class Upgrade(unittest.TestCase):
         self.assertEqual(guest.renew(), "RENEW")
 
 
+def start(test, guest_node, **options):
+    """Returns the testbed, the API, a router on n1, its floating IP, and a connection to that."""
+    bed = test.enterContext(Testbed(configuration("n1"), **options))
+    api = test.enterContext(Provider(bed))
+    public = api.public_subnet()
+    router = api.router(public, name="edge")
+    port = api.port(api.subnet("10.0.0.0/24", router=router), security_groups=[api.group({})])
+    floating = api.create("floatingip", floating_network_id=public["network_id"], port_id=port["id"])
+    bed.boot(port["id"], chassis=guest_node)
+    incoming = [Connection(bed.outside.host(*OUTER_ADDRESSES), floating["floating_ip_address"], "tcp", 443)]
+    test.assertEqual(bed.failures(incoming), [])
+    return bed, api, router, floating, incoming
+
+
 class Gateways(unittest.TestCase):
     releases = ("25.03",)
 
     def test_they_move_with_the_configuration_and_the_status_is_true(self):
-        bed = self.enterContext(Testbed(configuration("n1")))
-        api = self.enterContext(Provider(bed))
-        public = api.public_subnet()
-        router = api.router(public, name="edge")
-        port = api.port(api.subnet("10.0.0.0/24", router=router), security_groups=[api.group({})])
-        floating = api.create("floatingip", floating_network_id=public["network_id"], port_id=port["id"])
-        bed.boot(port["id"], chassis="n2")
-        incoming = [Connection(bed.outside.host(*OUTER_ADDRESSES), floating["floating_ip_address"], "tcp", 443)]
-        self.assertEqual(bed.failures(incoming), [])
+        bed, api, router, floating, incoming = start(self, "n2")
         self.assertEqual(json.loads(bed.kiln("status", "--json").stdout)["routers"][0]["chassis"], "n1")
 
         bed.write(configuration("gone"))
@@ -65,4 +71,22 @@ class Gateways(unittest.TestCase):
         bed.write(configuration("n1"))
         wait_for(lambda: json.loads(bed.kiln("status", "--json", check=False).stdout)["routers"][0]["chassis"] == "n1", "the gateway to move")
         bed.settle()
+        self.assertEqual(bed.failures(incoming), [])
+
+
+class BrokenChassis(unittest.TestCase):
+    releases = ("26.03",)
+
+    def test_a_chassis_without_power_or_without_a_tunnel_does_not_take_one_away(self):
+        bed, api, _, _, incoming = start(self, "n1", chassis=("n1", "n2", "n3"))
+        bed.chassis["n2"].vsctl("set", "Open_vSwitch", ".", "external_ids:ovn-encap-ip=192.0.2.77")
+        bed.write(configuration("n1", "n2"))
+        wait_for(lambda: "returning to the previous gateway nodes" in api.log.read_text(), api.log.read_text)
+        wait_for(lambda: not bed.failures(incoming), "the floating IP to work again")
+
+        bed.chassis["n3"].power_off()
+        bed.write(configuration("n3"))
+        wait_for(lambda: "ovn-controller on n3 does not answer" in api.log.read_text(), api.log.read_text)
+        self.assertEqual(bed.kiln("provider", "sync", "--auto-approve", check=False).returncode, 4)
+        self.assertEqual(bed.kiln("apply", "--auto-approve", check=False).returncode, 7)
         self.assertEqual(bed.failures(incoming), [])

@@ -51,8 +51,8 @@ plug_guest() {
 
 is_held_by() { ovn-nbctl --bare --columns=status list Logical_Router_Port | grep -q "hosting-chassis=$1"; }
 gateways_are() { [ "$(ovn-nbctl --bare --columns=chassis_name list HA_Chassis | sort -u | xargs)" = "$1" ]; }
-# follow CHASSIS: makes a chassis without ovn-controller seem to follow the database.
-follow() { ovn-sbctl create Chassis_Private "name=$1" nb_cfg=1000000; }
+# follow CHASSIS: makes a chassis without ovn-controller seem to report the next nb_cfg.
+follow() { ovn-sbctl create Chassis_Private "name=$1" "nb_cfg=$(($(ovn-nbctl get NB_Global . nb_cfg) + 1))"; }
 next_hops() { ovn-nbctl --bare --columns=nexthop list Logical_Router_Static_Route | xargs; }
 subnets() { api 'print(json.dumps(api.list("subnets", "fields=id&fields=cidr&fields=gateway_ip&fields=name&fields=shared")))'; }
 subnet_ids() { api 'print(sorted(subnet["id"] for subnet in api.list("subnets")))'; }
@@ -148,6 +148,19 @@ restart() {
   shows '203.0.113.100*is not in a subnet'
 }
 
+# bats test_tags=extended
+@test "a subnet that no longer has the address of a gateway is a loss, and then a problem" {
+  cloud
+  api 'api.create("routers", name="far", external_gateway_info={"network_id": named("networks", "ext")["id"],
+                                                               "external_fixed_ips": [{"ip_address": "203.0.113.90"}]})'
+  sed -i 's|203.0.113.0/25|203.0.113.0/26|' "$file"
+  run -4 apply
+  shows '203.0.113.90 loses its subnet'
+  run -0 apply --allow-loss '*'
+  run ! kiln provider sync --check
+  shows '203.0.113.90 is outside its subnet'
+}
+
 @test "the DHCP options of a port follow those of its configured switch in the same apply" {
   cloud
   end_servers
@@ -204,17 +217,23 @@ restart() {
   ovn-sbctl chassis-add other geneve 127.0.0.9 -- set Chassis other other_config:ovn-bridge-mappings=public:br-ex \
     -- create Chassis_Private name=other
   save 's/^gateway-nodes = .*/gateway-nodes = ["other"]/'
-  grep 'other does not follow the database' "$log"
+  grep 'ovn-controller on other does not answer' "$log"
+  run -7 apply
+  shows 'works on sandbox, and would stop: other may be down'
+  run -4 kiln provider sync --auto-approve
   end_servers
   sed -i 's/^gateway-nodes = .*/gateway-nodes = ["sandbox", "other"]/' "$file"
   sed '/^\[southbound\]/,+1d' "$file" > blind.toml
   for one in "$file" blind.toml; do
     serve "$one"
-    grep 'OVN may unbind it, because other is not seen to follow' "$log"
+    grep 'need a BFD session, but ovn-controller on other is not seen to answer' "$log"
     end_servers
   done
   gateways_are sandbox
   is_held_by sandbox
+  run -7 apply
+  shows 'would stop: it needs a BFD session, and other may be down'
+  ovn-sbctl set Chassis_Private other "nb_cfg=$(ovn-nbctl get NB_Global . nb_cfg)"
   run -0 kiln plan
   shows 'router/tenant gets its first standby'
   run kiln provider sync < /dev/null
@@ -224,20 +243,33 @@ restart() {
   gateways_are 'other sandbox'
 }
 
+# bats test_tags=extended
+@test "a reload returns to the previous gateway nodes if a new standby has no tunnel" {
+  cloud
+  plug_guest 'api.list("floatingips")[0]["port_id"]'
+  ovn-sbctl chassis-add other geneve 127.0.0.9
+  follow other
+  save 's/^gateway-nodes = .*/gateway-nodes = ["sandbox", "other"]/'
+  eventually 60 grep 'returning to the previous gateway nodes.*router/tenant' "$log"
+  eventually 30 gateways_are sandbox
+  eventually 30 is_held_by sandbox
+}
+
 @test "a switch whose deletion is deferred keeps its subnet, and one that is deleted leaves no settings" {
   existing_ovn
   provider_configuration > empty.toml
   printf '[switches.web]\nsubnet = "10.0.0.0/24"\n' | cat empty.toml - > "$file"
   apply
-  ovn-nbctl lsp-add web foreign
+  ovn-nbctl lsp-add web mine -- set Logical_Switch_Port mine \
+    external_ids:kiln-owner=\"cloud:logical-switch-port/web/mine\" external_ids:kiln-protect=true
   printf '[switches.db]\nsubnet = "10.0.1.0/24"\n' | cat empty.toml - > "$file"
   run -7 apply
   shows 'switch db*10.0.1.0/24 with DHCP, MTU'
   serve
   [[ $(subnets) == *10.0.0.0/24* ]]
-  ovn-nbctl lsp-del foreign
+  ovn-nbctl lsp-del mine
   run -0 apply
-  [[ $(subnets) != *10.0.0.0/24* ]]
+  run ! grep -F 10.0.0.0/24 <(ovn-nbctl list DNS)
   assert_converged
 }
 
@@ -381,7 +413,7 @@ while not os.path.exists("stop"):
   cloud
   sed -i 's/"ext"/"out"/; s/^\[switches.ext\]/[switches.out]/' "$file"
   run kiln plan
-  shows 'objects of `kiln serve` use it*set `moved`'
+  shows 'objects of `kiln serve` use it, such as *set `moved`'
   [[ $output != *"ovn-nbctl clear"* ]]
 }
 

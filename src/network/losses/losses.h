@@ -41,6 +41,8 @@ struct Usage {
   std::function<std::string(const Gateway& gateway, const std::string& chassis, bool is_later)> fault_on = {};
   /// Why a chassis would not learn that such a gateway moves, or "".
   std::function<std::string(const Gateway& gateway)> missed_move = {};
+  /// True if a chassis has not followed a change of the database that another has, so that it may be down.
+  std::function<bool(const std::string& chassis, const std::string& other)> is_behind = {};
   /// How the plan takes the NIC of such a gateway from its active chassis, or "".
   std::function<std::string(const Gateway& gateway)> replugging = {};
 };

@@ -212,6 +212,22 @@ class RouterLosses {
     return why;
   }
 
+  std::string why_behind(const std::string& chassis, const std::string& active) const {
+    return to_.usage.is_behind(chassis, active) ? chassis + " may be down, because its nb_cfg is behind" : "";
+  }
+
+  /// OVN binds a gateway with several chassis only on one that has a BFD session. Returns why there may be
+  /// none, or "".
+  std::string check_first_standby(const Gateway& gateway, const Gateway& next, const std::string& active,
+                                  const std::string& successor) {
+    if (count_running(to_.before, gateway) != 1 || count_running(to_.after, next) < 2) return "";
+    std::string why;
+    for (const std::string& other : next.chassis())
+      if (other != successor && runs(to_.after, other) && (why = why_behind(other, active)).empty()) break;
+    if (why.empty()) to_.found.first_standbys[successor].push_back(subject_);
+    return why.empty() ? "" : "it needs a BFD session, and " + why;
+  }
+
   /// The gateway remains. Like a quorum, it must not lose its last working chassis while it has others.
   void check_placement(const Gateway& gateway, const Gateway& next, std::string active,
                        const std::string& name, bool is_seen) {
@@ -247,11 +263,14 @@ class RouterLosses {
     // BFD tells every chassis of a stop, but only the database tells them of another move.
     if (fault.empty() && is_sound && successor != active && !is_stopped)
       fault = to_.usage.missed_move(gateway);
+    if (fault.empty() && successor != active) fault = why_behind(successor, active);
+    if (const std::string why =
+            fault.empty() && is_seen ? check_first_standby(gateway, next, active, successor) : "";
+        !why.empty())
+      return hold(std::move(rows), "", why, name, active);
     if (fault.empty() && is_sound && successor == active && to_.usage.interrupted.contains(active))
       return check_interruption(gateway, next, active, name);
     if (fault.empty()) {
-      if (is_seen && count_running(to_.before, gateway) == 1 && count_running(to_.after, next) > 1)
-        to_.found.first_standbys[successor].push_back(subject_);
       if (successor != active) to_.found.moves.push_back({std::move(rows), successor, gateway.row().uuid});
       return;
     }
