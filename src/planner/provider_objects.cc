@@ -89,7 +89,7 @@ State hidden_changes(const Json& published, const Json& next) {
                               {"digest", "DHCP options or physical network"},
                               {"reserved", "addresses of NAT and load balancers"}};
   State changes;
-  for (const auto& [mark, network] : next.at("networks").items()) {
+  for (const auto& [mark, network] : member(next, "networks").items()) {
     const Json& earlier = member(member(published, "networks"), mark);
     if (earlier.is_null() || member(earlier, "subnets") != member(network, "subnets")) continue;
     std::vector<std::string> names;
