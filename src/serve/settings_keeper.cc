@@ -24,6 +24,7 @@ constexpr Duration kKeeperInterval{250};
 constexpr Duration kAbandonedAfter{5000};
 /// Long enough for a new BFD session and the claim of a gateway.
 constexpr Duration kTrialLength{10000};
+constexpr const char* kAdviceAfterTrial = "; repair their tunnels, then run `kiln provider sync`";
 
 std::string lock_of_settings(const std::string& text) {
   return "kiln_api_" + keyed_digest("settings", text).substr(0, 32);
@@ -110,10 +111,12 @@ void SettingsKeeper::judge_gateways() {
   });
   std::erase_if(trial.changes, [](const GatewayChange& one) { return one.active == ""; });
   if (trial.changes.empty()) return;
-  std::set<std::string> names;
   for (const GatewayChange& change : trial.changes)
-    for (const auto& [name, priority] : change.next) names.insert(name);
-  const std::string why = why_gateways_stay(trial.changes, probe_chassis(databases_, names, stop_));
+    for (const auto& [name, priority] : change.next) trial.chassis.insert(name);
+  const std::string why =
+      trial.chassis == failed_chassis_
+          ? std::string("no chassis held a gateway when the new ones were tried") + kAdviceAfterTrial
+          : why_gateways_stay(trial.changes, probe_chassis(databases_, trial.chassis, stop_));
   // The probe may have taken long.
   if (!is_starting_ && take_reload()) return judge_gateways();
   if (!why.empty()) {
@@ -136,7 +139,10 @@ bool SettingsKeeper::undoes_trial() {
   });
   if (trial.changes.empty()) return false;
   log_(visible_text("returning to the previous gateway nodes: no chassis holds the gateway of " +
-                    trial.changes.front().subject + "; check the tunnels between the new ones, and reload"));
+                    trial.changes.front().subject + kAdviceAfterTrial));
+  failed_chassis_ = trial.chassis;
+  if (const GatewayChange& first = trial.changes.front(); trial.previous.candidates(first.physnet).empty())
+    for (const auto& [name, priority] : first.now) trial.previous.listed.push_back(name);
   keep_gateways(trial.previous);
   return true;
 }

@@ -4,7 +4,9 @@
 #include <cstddef>
 #include <functional>
 #include <optional>
+#include <set>
 #include <stop_token>
+#include <string>
 #include <thread>
 #include <vector>
 
@@ -34,6 +36,7 @@ class SettingsKeeper {
   struct Trial {
     std::vector<GatewayChange> changes;
     network::ProviderGateways previous;
+    std::set<std::string> chassis;  ///< of the gateways after the change
     Instant end;
   };
 
@@ -60,7 +63,8 @@ class SettingsKeeper {
   std::optional<Instant> due_;  ///< when to reconcile next
   std::optional<Instant> abandoned_since_;
   std::optional<Trial> trial_;
-  std::stop_token stop_;  ///< of the thread
+  std::set<std::string> failed_chassis_;  ///< of the last trial that failed
+  std::stop_token stop_;                  ///< of the thread
   std::size_t dhcp_changes_ = 0;
   std::atomic<std::size_t> settings_changes_ = 0;  ///< at the last reconciliation
   std::jthread thread_;

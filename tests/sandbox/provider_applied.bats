@@ -253,6 +253,9 @@ restart() {
   eventually 60 grep 'returning to the previous gateway nodes.*router/tenant' "$log"
   eventually 30 gateways_are sandbox
   eventually 30 is_held_by sandbox
+  save 's/^gateway-nodes = .*/&\nquotas.network = 9/'
+  grep 'keeping the previous gateway nodes: no chassis held' "$log"
+  gateways_are sandbox
 }
 
 @test "a switch whose deletion is deferred keeps its subnet, and one that is deleted leaves no settings" {
