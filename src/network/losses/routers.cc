@@ -222,8 +222,11 @@ class RouterLosses {
                                   const std::string& successor) {
     if (count_running(to_.before, gateway) != 1 || count_running(to_.after, next) < 2) return "";
     std::string why;
-    for (const std::string& other : next.chassis())
-      if (other != successor && runs(to_.after, other) && (why = why_behind(other, active)).empty()) break;
+    for (const std::string& other : next.chassis()) {
+      if (other == successor || !runs(to_.after, other)) continue;
+      why = why_behind(other, active);
+      if (why.empty()) break;
+    }
     if (why.empty()) to_.found.first_standbys[successor].push_back(subject_);
     return why.empty() ? "" : "it needs a BFD session, and " + why;
   }
