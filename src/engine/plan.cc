@@ -131,6 +131,7 @@ Result<Planned> plan(const RunInput& desired, Seams& seams, const Limits& limits
   if (!source && !found.harmful.empty()) KILN_TRY(defer_harm(planned, *context, rows, found, seams.random));
   if (!source && (!found.moves.empty() || !planner::steps_by_node(planned.plan).empty()))
     planner::protect_gateways(planned.plan, *context, {planned.plan, *context, rows->model()}, found.moves);
+  // The id of a saved plan covers its warnings.
   if (planned.plan.id.empty()) std::ranges::move(found.warnings, std::back_inserter(planned.plan.warnings));
   planned.plan.losses = std::move(found.losses);
   planned.plan.impacts = std::move(found.impacts);

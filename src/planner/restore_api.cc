@@ -83,13 +83,19 @@ ovsdb::Standalone with_api_rows(const std::string& cluster, const ovsdb::Standal
 void reattach(const std::string& cluster, const ovsdb::Tables& then, const ovsdb::Tables& now,
               const std::set<Uuid>& of_api, ovsdb::Transaction& transaction) {
   for (const auto& [table, content] : then)
-    for (const auto& [uuid, row] : content)
-      if (rows::has_mark_of(row, cluster) && row_in_tables(now, table, uuid) == nullptr)
-        for (const auto& [name, value] : row)
-          for (const Uuid& held : value.as_uuids())
-            if (of_api.contains(held))
-              transaction.emplace_back(ovsdb::Mutate{
-                  table, ovsdb::by_uuid(uuid), {{.column = name, .mutator = "insert", .value = held}}});
+    for (const auto& [uuid, row] : content) {
+      if (!rows::has_mark_of(row, cluster) || row_in_tables(now, table, uuid) != nullptr) continue;
+      for (const auto& [name, value] : row) {
+        ovsdb::Set held;
+        for (const Uuid& target : value.as_uuids())
+          if (of_api.contains(target)) held.emplace_back(target);
+        if (!held.empty())
+          transaction.emplace_back(ovsdb::Mutate{
+              table,
+              ovsdb::by_uuid(uuid),
+              {{.column = name, .mutator = "insert", .value = ovsdb::Value::set(std::move(held))}}});
+      }
+    }
 }
 
 }  // namespace

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <optional>
 #include <ranges>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -85,7 +84,7 @@ std::string why_left_alone(const GatewayChange& change, const std::string& holde
                      join(next, " or "));
 }
 
-/// Why the gateway would stop working when it no longer has only its current chassis, or "".
+/// Why the change would stop a gateway that `active` holds, or "".
 std::string why_gateway_stops(const GatewayChange& change, const std::string& active,
                               const ChassisSeen& chassis) {
   const auto& mappings = chassis.mappings;

@@ -114,12 +114,14 @@ class HostPortRows {
     const DeclaredNetwork* declared = store_.declared(network_.row);
     if (subnet.origin != Origin::declared || declared == nullptr) return subnet.row;
     std::string mark = declared->dhcp_marks.at(text(subnet.doc, "cidr"));
+    std::vector<Uuid> sets = store_.marked(catalog::dhcp_options(), mark);
     // The set is named after its switch, which an apply may have renamed without publishing that yet.
-    const std::string former = '/' + text(subnet.doc, "name") + '.';
-    const std::string& now = *rows::mark_of(store_.columns_of(catalog::logical_switch(), network_.row));
-    if (mark.contains(former) && store_.marked(catalog::dhcp_options(), mark).empty())
+    if (const std::string former = '/' + text(subnet.doc, "name") + '.';
+        sets.empty() && mark.contains(former)) {
+      const std::string& now = *rows::mark_of(store_.columns_of(catalog::logical_switch(), network_.row));
       mark.replace(mark.find(former), former.size() - 1, now.substr(now.find('/')));
-    const std::vector<Uuid> sets = store_.marked(catalog::dhcp_options(), mark);
+      sets = store_.marked(catalog::dhcp_options(), mark);
+    }
     return sets.empty() ? std::nullopt : std::optional(sets.front());
   }
 
