@@ -1,13 +1,13 @@
 kiln_layer(cli RANK 13
   SOURCES arguments.cc complete.cc completion.cc graphviz.cc habits.cc help.cc init_answers.cc init_questions.cc
     init_text.cc interrupt.cc log_since.cc manual.cc option_values.cc options.cc portable.cc prefetch.cc
-    program.cc remote_options.cc run.cc sandbox_target.cc saved.cc screen.cc session.cc terminal.cc
-    testbeds.cc version.cc write_checked.cc
+    program.cc remote_options.cc run.cc sandbox_target.cc saved.cc screen.cc session.cc shared_options.cc
+    terminal.cc testbeds.cc version.cc write_checked.cc
     commands/apply.cc commands/apply_saved.cc commands/audit.cc commands/backup.cc commands/ca.cc
     commands/certs.cc commands/destroy.cc commands/doctor.cc commands/drops.cc commands/exec.cc
     commands/explain.cc commands/fmt.cc commands/graph.cc commands/history.cc commands/import.cc
     commands/init.cc commands/lock.cc commands/logs.cc commands/manual.cc commands/plan.cc commands/ports.cc
-    commands/provider.cc commands/reboot.cc commands/recover.cc commands/report.cc commands/restore.cc
+    commands/provider.cc commands/reboot.cc commands/recover.cc commands/restore.cc
     commands/sandbox.cc commands/schema.cc commands/serve.cc commands/show.cc commands/status.cc
     commands/sudoers.cc commands/support.cc commands/test.cc commands/trace.cc commands/trust.cc
     commands/validate.cc commands/verify.cc commands/version.cc commands/vif.cc commands/watch.cc

@@ -3,12 +3,14 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <utility>
 
 #include "base/text.h"
 #include "cli/habits.h"
 #include "cli/help.h"
 #include "cli/options.h"
+#include "cli/shared_options.h"
 
 namespace kiln::cli {
 namespace {
@@ -91,6 +93,21 @@ std::string take_file(Arguments& arguments) {
   return more == arguments.words.end() ? "" : *more;
 }
 
+/// Chooses the command that runs, and checks the options against it and against each other. Returns
+/// the usage error, if any.
+std::optional<Answer> choose_command(const CLI::App& parsed, const CommandSpec& typed, Arguments& arguments) {
+  const CommandSpec& command = command_to_run(typed, arguments);
+  arguments.command = command.name;
+  std::string problem = resolve_shared_options(command, arguments);
+  for (const CLI::Option* option : parsed.get_options())
+    if (option->count() > 0 && option->nonpositional() &&
+        find_option(&command, option->get_name()) == nullptr)
+      problem = option->get_name() + " cannot be used with " + (arguments.live ? "--live" : "--sandbox");
+  if (problem.empty()) return std::nullopt;
+  return usage_error(problem, (&command == &typed ? "" : "this runs `kiln " + arguments.command + "`; ") +
+                                  "`kiln " + arguments.command + " --help` lists the options");
+}
+
 std::variant<Arguments, Answer> answer_for(const CLI::App& app, Arguments arguments) {
   const std::vector<CLI::App*> chosen = app.get_subcommands();
   const CommandSpec* const command = chosen.empty() ? nullptr : find_command(chosen.front()->get_name());
@@ -104,6 +121,8 @@ std::variant<Arguments, Answer> answer_for(const CLI::App& app, Arguments argume
   // The sandbox takes the place of a node or a database file, so the argument is its configuration.
   if (arguments.sandbox && arguments.word.ends_with(".toml") && *command->verbs == '\0')
     arguments.file = std::exchange(arguments.word, "");
+  if (command != nullptr)
+    if (const auto refusal = choose_command(*chosen.front(), *command, arguments)) return *refusal;
   if (arguments.help) return Answer{command == nullptr ? help_text() : help_text(*command)};
   if (command == nullptr) return Answer{help_text(), true, ExitCode::usage};
   if (*command->words != '\0' && command->takes_file)
@@ -127,7 +146,6 @@ std::variant<Arguments, Answer> answer_for(const CLI::App& app, Arguments argume
   if (command->takes_run && arguments.run.empty() && is_run(arguments.file))
     arguments.run = std::exchange(arguments.file, Arguments{}.file);
   if (!arguments.run.empty() && !is_run(arguments.run)) return unknown_word(arguments.run, command);
-  arguments.command = command->name;
   return arguments;
 }
 

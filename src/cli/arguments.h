@@ -105,7 +105,7 @@ struct Arguments {
   bool force = false;                        ///< init: replace the file
   bool network = false;                      ///< init: write a logical network without nodes
   bool follow = false;
-  bool local = false;                 ///< history, graph: no host is asked
+  bool local = false;                 ///< --local was given
   bool sandbox = false;               ///< use the sandbox instead of the configured hosts or remotes
   std::string release;                ///< sandbox: the OVN release, or ""
   RemoteSpec northbound;              ///< import: the database to read, with paths as they were typed
@@ -116,7 +116,7 @@ struct Arguments {
   bool ipv6 = false;                  ///< trace
   bool exhaustive = false;            ///< test: no probe stands for others that end at the same place
   std::string junit;                  ///< test: where the JUnit report goes, or ""
-  bool live = false;                  ///< trace: use the live northbound
+  bool live = false;                  ///< --live was given
   bool reachability = false;          ///< plan: list the traffic that changes
   bool no_reachability = false;       ///< report: leave out the matrix
   std::vector<std::string> listen;    ///< serve: overrides [provider], as do the next two unless empty

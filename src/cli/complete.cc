@@ -128,11 +128,6 @@ Candidates of_kind(const std::string& kind, const Before& before, const World& w
       {"WHEN", {"auto", "always", "never"}},
       {"FORM", {"text", "json", "github", "sarif"}},
       {"FORMAT", {"dot", "mermaid"}},
-      {"OUTPUT", {"text", "json", "markdown", "html"}},
-      {"PICTURE", {"svg", "dot", "mermaid"}},
-      {"REPORT", {"text", "json", "sarif"}},
-      {"SUMMARY", {"text", "toml", "json"}},
-      {"RESULT", {"text", "json", "prometheus"}},
       {"STYLE", {"auto", "lines", "actions", "json"}},
       {"DB", {"nb", "sb"}},
       {"MODE", {"self-signed", "provided"}},
@@ -162,6 +157,8 @@ std::string argument_of(const Before& before) {
 }
 
 Candidates candidates(const Before& before, const std::string& begun, const World& world) {
+  if (before.open != nullptr && before.open->value == std::string_view("OUTPUT"))
+    return of_kind(before.command->formats, before, world);
   if (before.open != nullptr) return of_kind(before.open->value, before, world);
   if (begun.starts_with('-')) return options(before.command);
   return before.command == nullptr ? commands() : of_kind(argument_of(before), before, world);

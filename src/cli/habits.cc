@@ -33,9 +33,8 @@ const std::vector<Habit>& habits_of_options() {
       {"--fix --repair", "`kiln apply` fixes the differences that `kiln plan` shows"},
       {"--forks --threads --jobs -j", "`--parallelism 8` works on up to 8 hosts at a time"},
       {"--no-color --no-colour --nocolor", "use `--color never`"},
-      {"--output --format", "use `--json`", "plan apply status history show verify"},
-      {"--output", "use `--format`", "doctor"},
-      {"--output --format --json", "use `--diagnostics json`", "validate"},
+      {"--output", "use `--format`", "plan apply status history show verify doctor validate"},
+      {"--local", "`kiln validate` and `kiln test` need no host", "plan apply doctor"},
   };
   return kOptions;
 }

@@ -60,14 +60,17 @@ std::string help_text() {
       "kiln: deploy and maintain OVN from a TOML configuration\n\n"
       "usage: kiln COMMAND [options] [FILE]\n";
   std::string group;
+  std::size_t listed = 0;
   for (const CommandSpec& command : command_table()) {
-    if (group != heading_of(command.group)) text += fmt::format("\n{}:\n", heading_of(command.group));
-    group = heading_of(command.group);
+    const char* const heading = listed++ < kMainCommands ? "Main commands" : heading_of(command.group);
+    if (std::exchange(group, heading) != heading) text += fmt::format("\n{}:\n", heading);
     text += render::hanging(fmt::format("  {:<10} ", command.name), command.summary, {});
   }
   text += "\nGlobal options:\n" + options_text(common_options());
   return text +
          "\nFILE is the configuration (default: kiln.toml in the current directory).\n"
+         "Choose what a command reads with --local, --live or --sandbox, and its output\n"
+         "with --format or --json.\n"
          "Run `kiln COMMAND --help` for details. `man kiln` lists the exit codes.\n\n"
          "Example: kiln plan site.toml && kiln apply site.toml\n";
 }

@@ -70,11 +70,17 @@ std::string command_table_in_markdown() {
   return text;
 }
 
-std::string json_commands_sentence() {
-  std::vector<std::string> names;
-  for (const CommandSpec& command : command_table())
-    if (find_option(&command, "--json") != nullptr) names.push_back(fmt::format("`{}`", command.name));
-  return "These commands accept `--json`: " + join(names, ", ") + ".\n";
+std::string shared_options_in_markdown() {
+  std::string text;
+  for (const char* const option : {"--local", "--live", "--sandbox", "--json"}) {
+    std::vector<std::string> names;
+    for (const CommandSpec& command : command_table())
+      if (find_option(&command, option) != nullptr) names.push_back(fmt::format("`{}`", command.name));
+    text += fmt::format("- These commands accept `{}`: {}.\n", option, join(names, ", "));
+  }
+  return text +
+         "\nA command with `--json` also accepts `--format json`, `--format text` and `--json-into`. "
+         "The JSON on stdout is the result, or [the error](../guides/ci.md#output).\n";
 }
 
 std::string capitalised(const std::string& text) {
@@ -106,7 +112,7 @@ std::string commands_reference() {
       command_table_in_markdown() +
       "\nFILE is the configuration (default: `kiln.toml` in the current directory). Results go to stdout. "
       "Progress, prompts and errors go to stderr.\n\n" +
-      json_commands_sentence() + "\n## Exit codes\n\n| Code | Meaning |\n|---|---|\n";
+      shared_options_in_markdown() + "\n## Exit codes\n\n| Code | Meaning |\n|---|---|\n";
   for (const ExitMeaning& exit : exit_meanings())
     text += fmt::format("| {} | {} |\n", exit.code, exit.meaning);
   text += "\n`kiln exec` exits with the code of the remote command instead.\n\n## Global options\n\n" +

@@ -66,7 +66,8 @@ TEST(CommandsReference, begins_with_a_table_of_all_commands) {
   for (const CommandSpec& command : command_table())
     EXPECT_TRUE(head.contains("| [`kiln " + std::string(command.name) + "`](#kiln-" + command.name + ") | "))
         << command.name;
-  EXPECT_TRUE(head.contains("These commands accept `--json`: `test`, `trace`, `plan`, `show`, `status`, "))
+  EXPECT_TRUE(
+      head.contains("These commands accept `--json`: `validate`, `test`, `plan`, `apply`, `status`, "))
       << head;
 }
 

@@ -69,12 +69,6 @@ std::string take_pattern(Arguments& arguments, const std::string& value) {
   return value.empty() ? "the pattern is missing" : "";
 }
 
-std::string take_format(Arguments& arguments, const std::string& value) {
-  arguments.json = value == "json";
-  arguments.format = value;
-  return one_of(value, {"text", "json", "markdown", "html"});
-}
-
 std::string take_most_bytes(Arguments& arguments, const std::string& value) {
   constexpr std::size_t kLeast = 1000;
   const std::string wrong = take_number(arguments.most_bytes, value, 100'000'000);

@@ -21,8 +21,6 @@ std::string take_diagnostics(Arguments& arguments, const std::string& value);
 std::string take_seconds(int& taken, const std::string& value);
 std::string take_lock_timeout(Arguments& arguments, const std::string& value);
 std::string take_pattern(Arguments& arguments, const std::string& value);
-/// "text", "json", "markdown" or "html".
-std::string take_format(Arguments& arguments, const std::string& value);
 std::string take_most_bytes(Arguments& arguments, const std::string& value);
 /// A duration or a time, as log_since() reads it.
 std::string take_log_since(Arguments& arguments, const std::string& value);
@@ -114,11 +112,6 @@ inline constexpr OptionSpec kAutoApprove{"-y,--auto-approve", "", "do not ask fo
                                          &Arguments::auto_approve};
 inline constexpr OptionSpec kJson{"--json", "", "print the result or the error as JSON on stdout",
                                   &Arguments::json};
-inline constexpr OptionSpec kJsonInto{"--json-into", "FILE", "also write the result to FILE as JSON", nullptr,
-                                      take_new_file<&Arguments::json_into>};
-inline constexpr OptionSpec kFormat{"--format", "OUTPUT",
-                                    "output format: text, json, markdown (for a merge request) or html",
-                                    nullptr, take_format};
 inline constexpr OptionSpec kMostBytes{
     "--max-bytes", "N", "truncate Markdown output to N bytes (default: 60000)", nullptr, take_most_bytes};
 inline constexpr OptionSpec kFull{"--full", "", "list every resource and the step order, without grouping",

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
+#include "cli/shared_options.h"
 
 namespace kiln::cli {
 namespace {
@@ -51,17 +52,21 @@ const std::vector<OptionSpec>& common_options() {
 }
 
 const std::vector<CommandSpec>& command_table() {
-  static const std::vector<CommandSpec> commands{
-      validate_command(), test_command(),     trace_command(),   plan_command(),       show_command(),
-      explain_command(),  status_command(),   ports_command(),   report_command(),     graph_command(),
-      doctor_command(),   verify_command(),   audit_command(),   history_command(),    backup_command(),
-      logs_command(),     drops_command(),    support_command(), certs_command(),      apply_command(),
-      watch_command(),    destroy_command(),  restore_command(), recover_command(),    reboot_command(),
-      lock_command(),     ca_command(),       init_command(),    import_command(),     sandbox_command(),
-      serve_command(),    provider_command(), vif_command(),     fmt_command(),        trust_command(),
-      sudoers_command(),  schema_command(),   exec_command(),    completion_command(), man_command(),
-      version_command(),
-  };
+  static const std::vector<CommandSpec> commands = [] {
+    std::vector<CommandSpec> all{
+        init_command(),    validate_command(), test_command(),    plan_command(),       apply_command(),
+        status_command(),  audit_command(),    verify_command(),  report_command(),     doctor_command(),
+        trace_command(),   show_command(),     explain_command(), ports_command(),      graph_command(),
+        history_command(), backup_command(),   logs_command(),    drops_command(),      support_command(),
+        watch_command(),   destroy_command(),  restore_command(), recover_command(),    reboot_command(),
+        lock_command(),    certs_command(),    ca_command(),      import_command(),     sandbox_command(),
+        serve_command(),   provider_command(), vif_command(),     fmt_command(),        trust_command(),
+        sudoers_command(), schema_command(),   exec_command(),    completion_command(), man_command(),
+        version_command(),
+    };
+    std::ranges::for_each(all, add_shared_options);
+    return all;
+  }();
   return commands;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <vector>
 
@@ -38,10 +39,13 @@ struct CommandSpec {
   const char* detail = "";  ///< the rest of its own help; empty lines separate paragraphs
   const char* example;
   bool takes_file = false;
-  std::vector<OptionSpec> options = {};
-  bool takes_step = false;  ///< before the file
-  bool takes_run = false;   ///< after or instead of the file, told apart by its form
-  const char* word = "";    ///< what help calls the only argument, if it is neither
+  std::vector<OptionSpec> options = {};  ///< its own; command_table() adds those of shared_options.h
+  const char* sources = "";         ///< "live|local|sandbox": each is a flag, and the first is the default
+  const char* formats = "";         ///< "text|json": the values of --format, and the first is the default
+  const char* beside_sandbox = "";  ///< the flag of another source that may be combined with --sandbox
+  bool takes_step = false;          ///< before the file
+  bool takes_run = false;           ///< after or instead of the file, told apart by its form
+  const char* word = "";            ///< what help calls the only argument, if it is neither
   bool takes_files = false;
   const char* words = "";     ///< what help calls any number of words before the file, told apart by its form
   bool takes_backup = false;  ///< a folder before the file
@@ -57,7 +61,8 @@ struct CommandSpec {
   ExitCode (*run)(const Arguments& arguments, World& world, Screen& screen);
 };
 
-/// In the order of the help; commands of one group follow each other.
+inline constexpr std::size_t kMainCommands = 6;
+/// In the order of the help: the main commands, and then the others by group.
 const std::vector<CommandSpec>& command_table();
 /// Options that every command has.
 const std::vector<OptionSpec>& common_options();

@@ -1,6 +1,5 @@
 #include "cli/run.h"
 
-#include <algorithm>
 #include <ostream>
 
 #include "base/text.h"
@@ -12,6 +11,15 @@
 #include "render/error_json.h"
 
 namespace kiln::cli {
+namespace {
+
+/// For a command line that could not be parsed.
+bool asks_for_json(const std::vector<std::string>& words) {
+  const std::string line = ' ' + join(words, " ") + ' ';
+  return line.contains(" --json ") || line.contains(" --format json ") || line.contains(" --format=json ");
+}
+
+}  // namespace
 
 ExitCode run(const std::vector<std::string>& words, World& world) {
   if (!words.empty() && words.front() == kCompleteCommand) {
@@ -21,7 +29,7 @@ ExitCode run(const std::vector<std::string>& words, World& world) {
   const auto parsed = parse_arguments(words);
   if (const auto* answer = std::get_if<Answer>(&parsed)) {
     (answer->on_stderr ? world.err : world.out).stream << answer->text << std::flush;
-    if (answer->on_stderr && std::ranges::find(words, "--json") != words.end())
+    if (answer->on_stderr && asks_for_json(words))
       world.out.stream << render::error_json(
                               {static_cast<int>(answer->code), std::string(trim(answer->text)), "", {}})
                        << std::flush;

@@ -15,7 +15,7 @@ namespace {
 TEST(SandboxOption, every_command_has_it_or_a_reason) {
   for (const CommandSpec& command : command_table())
     EXPECT_NE(find_option(&command, "--sandbox") != nullptr, *command.why_no_sandbox != '\0')
-        << command.name << ": add kSandbox to its options, or set why_no_sandbox";
+        << command.name << ": add sandbox to its sources, or set why_no_sandbox";
 }
 
 TEST(SandboxOption, a_command_without_it_gives_its_reason) {

@@ -36,7 +36,7 @@ Screen::Screen(World& world, const Arguments& arguments)
     : world_(world),
       progress_mode_(progress_mode_of(world, arguments)),
       diagnostics_(arguments.diagnostics),
-      findings_are_result_(arguments.command == "validate" && findings_for_programs()),
+      findings_are_result_(arguments.command == "validate"),
       file_(arguments.file),
       json_(arguments.json),
       json_into_(arguments.json_into),
@@ -58,20 +58,23 @@ void Screen::result(const Form& text, const Form& json) {
 }
 
 ExitCode Screen::end(ExitCode code) {
-  if (findings_are_result_ && !has_result_ && code != ExitCode::done) {
+  if (findings_are_result_ && findings_for_programs() && !json_ && !has_result_ && code != ExitCode::done) {
     // The configuration could not be opened, for example at an unknown revision. A pipeline still uploads
     // stdout, so it must be a valid document.
     Diags unread;
     unread.error("file-unreadable", {}, failure_.error);
     findings(unread, {});
   }
+  // An error that is no finding, such as an unsigned commit, must not look like a valid configuration.
+  if (findings_are_result_ && !failure_.error.empty()) document_.clear();
+  if (findings_are_result_ && json_ && !document_.empty()) result(document_);
   const bool lacks_result = json_ ? !has_result_ : document_.empty();
   if (code != ExitCode::done && lacks_result) {
     failure_.exit_code = static_cast<int>(code);
     document_ = render::error_json(failure_);
     if (json_) result(document_);
   }
-  if (json_into_.empty() || document_.empty()) return code;
+  if (json_into_.empty()) return code;
   const Result<> written = world_.files.write(json_into_, document_, 0644);
   if (written) return code;
   error(written.error().text(), "the result was not saved");
@@ -113,7 +116,10 @@ void Screen::findings(const Diags& diags, const std::map<std::string, std::strin
   all.sort();
   all = config::merge_instance_findings(all);
   for (const Diag& diag : all.all()) failure_.findings.add(diag);
-  if (findings_are_result_) return result(render::render_diags(all, sources, diagnostics_, false, file_));
+  if (findings_are_result_) document_ = render::diags_json(all);
+  if (findings_are_result_ && json_) return;  // end() prints it
+  if (findings_are_result_ && findings_for_programs())
+    return result(render::render_diags(all, sources, diagnostics_, false, file_));
   if (!all.empty()) talk(render::render_diags(all, sources, diagnostics_, err_style_.color, file_));
 }
 

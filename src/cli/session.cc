@@ -184,8 +184,8 @@ void check_target(const Desired& desired, const Arguments& arguments, Diags& dia
                "`kiln " + arguments.command + "` works on hosts, but the configuration has no nodes")
         .help = arguments.command == "drops" ? "use --log with the logs of ovn-controller, or --sandbox"
                                              : "use this command with a configuration that has [nodes]";
-  else if (!arguments.local && !stays_here(arguments) && arguments.command != "graph" &&
-           arguments.command != "ports")
+  else if (arguments.live || (!arguments.local && !stays_here(arguments) && arguments.command != "graph" &&
+                              arguments.command != "ports"))
     config::require_target(desired, diags);
 }
 
@@ -193,8 +193,9 @@ void check_target(const Desired& desired, const Arguments& arguments, Diags& dia
 /// settings from the checkout, and loads the commit to apply by its revision.
 bool works_without_networks(const Arguments& arguments) {
   return arguments.renewals || (arguments.command == kWatchCommand && arguments.revision.empty()) ||
-         std::set<std::string>{"backup", "certs", "exec", "history", "lock", "logs", "status", "vif"}
-             .contains(arguments.command);
+         (arguments.command == "status" && arguments.format != "html") ||
+         std::set<std::string>{"backup", "certs", "exec", "history", "lock", "logs", "vif"}.contains(
+             arguments.command);
 }
 
 /// All but those that are asked for by name, and are of no use by halves.

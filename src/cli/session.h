@@ -41,7 +41,7 @@ ExitCode with_wanted(const Arguments& arguments, World& world, Screen& screen) {
 
 /// Whether this is a trace through the rows of the deployment or the sandbox, not those of the configuration.
 inline bool reads_live_rows(const Arguments& arguments) {
-  return arguments.live || (arguments.sandbox && arguments.command == "trace");
+  return arguments.command == "trace" && (arguments.live || arguments.sandbox);
 }
 
 /// Whether this is `kiln apply` with CI=true.

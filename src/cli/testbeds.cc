@@ -82,6 +82,15 @@ Result<checks::Reachability> reachability_of_plan(const Desired& desired, Sessio
   return comparison.run();
 }
 
+Result<checks::Reachability> reachability_of_configuration(const Desired& desired, const Arguments& arguments,
+                                                           const World& world, Screen& screen) {
+  KILN_TRY_ASSIGN(const checks::TestbedOptions options,
+                  testbed_options(desired.packages.ovn, arguments, world, screen));
+  KILN_TRY_ASSIGN(const auto testbed, checks::Testbed::prepare({desired}, options));
+  KILN_TRY_ASSIGN(checks::Comparison comparison, checks::Comparison::prepare(nullptr, *testbed, true));
+  return comparison.run();
+}
+
 Result<> check_down(const Arguments& arguments, const checks::Network& network) {
   std::set<std::string> known = checks::chassis_named_in(network.tables());
   for (const auto& [name, node] : network.desired().nodes) known.insert(name);

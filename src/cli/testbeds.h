@@ -28,6 +28,10 @@ Result<checks::Reachability> reachability_of_plan(const Desired& desired, Sessio
                                                   const Arguments& arguments, const World& world,
                                                   Screen& screen);
 
+/// The matrix of the configuration alone. It contacts no host.
+Result<checks::Reachability> reachability_of_configuration(const Desired& desired, const Arguments& arguments,
+                                                           const World& world, Screen& screen);
+
 /// Fails if --down names neither a node nor a chassis in the rows.
 Result<> check_down(const Arguments& arguments, const checks::Network& network);
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,8 +20,9 @@ std::string plan_html(const Plan& plan, const Answers& answers, const Desired& d
                       const survey::Status* status, const std::string& made_at,
                       const PlanOptions& options = {}, const Graphviz& graphviz = {});
 
-std::string status_html(const survey::Status& status, const Desired& desired, const std::string& made_at,
-                        const std::string& reachability = "",
+/// Without `status`, the page shows only the configuration.
+std::string status_html(const std::optional<survey::Status>& status, const Desired& desired,
+                        const std::string& made_at, const std::string& reachability = "",
                         const std::vector<survey::ListedPort>& ports = {}, const Graphviz& graphviz = {});
 
 }  // namespace kiln::render

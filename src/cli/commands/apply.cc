@@ -38,7 +38,6 @@ CommandSpec apply_command() {
           .takes_file = true,
           .options =
               {kAutoApprove,
-               kSandbox,
                kFull,
                kNode,
                kExclude,
@@ -64,9 +63,9 @@ CommandSpec apply_command() {
                kPurge,
                kFolder,
                kLockTimeout,
-               kDiagnostics,
-               kJson,
-               kJsonInto},
+               kDiagnostics},
+          .sources = "live|sandbox",
+          .formats = "text|json",
           .run = run_apply};
 }
 

@@ -8,6 +8,7 @@
 #include "cli/option_values.h"
 #include "cli/remote_options.h"
 #include "cli/sandbox_target.h"
+#include "cli/shared_options.h"
 #include "ovsdb/database_file.h"
 #include "ovsdb/leader.h"
 #include "render/diag.h"
@@ -15,12 +16,6 @@
 
 namespace kiln::cli {
 namespace {
-
-std::string take_audit_format(Arguments& arguments, const std::string& value) {
-  arguments.json = arguments.json || value == "json";
-  if (value == "sarif") arguments.diagnostics = render::DiagFormat::sarif;
-  return one_of(value, {"text", "json", "sarif"});
-}
 
 Result<ovsdb::DatabaseContent> read_audited_file(const std::string& path, const FileIo& files) {
   // A device may have no end, so the start of anything that is not a pipe is read first.
@@ -65,6 +60,8 @@ std::string why_no_audit(const Arguments& arguments) {
   if (int{!remote.remotes.empty()} + int{!arguments.word.empty()} + int{arguments.sandbox} != 1)
     return "give either one database file, --northbound REMOTE or --sandbox";
   if (ovsdb::Remote::parse(arguments.word)) return "to audit a remote, write --northbound " + arguments.word;
+  if (std::string why = why_wrong_source(arguments, remote.remotes.empty(), "a database file"); !why.empty())
+    return why;
   if (remote.remotes.empty() && !(remote.private_key + remote.certificate + remote.ca_cert).empty())
     return "the TLS options need --northbound";
   return why_tls_files_are_missing(remote);
@@ -82,44 +79,41 @@ ExitCode run_audit(const Arguments& arguments, World& world, Screen& screen) {
   network::Audit audit = network::audit((*database)->tables);
   audit.source = of_file ? arguments.word : join(remote->remotes, ",");
   audit.schema_version = (*database)->schema_version;
-  if (screen.findings_for_programs() && !arguments.json)
-    screen.result(
-        render::render_diags(render::audit_diags(audit), {}, arguments.diagnostics, false, audit.source));
-  else
-    screen.result([&] { return render::audit_text(audit, screen.out_style(), arguments.full); },
-                  [&] { return render::audit_json(audit); });
+  const auto text = [&] {
+    if (!screen.findings_for_programs()) return render::audit_text(audit, screen.out_style(), arguments.full);
+    return render::render_diags(render::audit_diags(audit), {}, arguments.diagnostics, false, audit.source);
+  };
+  screen.result(text, [&] { return render::audit_json(audit); });
   return audit.count(Health::fail) == 0 ? ExitCode::done : ExitCode::check_failed;
 }
 
 }  // namespace
 
 CommandSpec audit_command() {
-  return {
-      .name = "audit",
-      .group = CommandGroup::inspect,
-      .summary = "find mistakes in any OVN northbound database",
-      .detail =
-          "Checks every row of a northbound database, whichever program manages it, for mistakes such as "
-          "duplicate addresses, ACLs that OVN ignores or that never apply, and unused rows. It needs no "
-          "configuration and writes nothing.\n\n"
-          "FILE is a copy of a standalone or clustered database file. Exits with 0 if there is no error, "
-          "with 2 "
-          "if there are errors, and with 1 if the database cannot be read.",
-      .example = "kiln audit /var/lib/ovn/ovnnb_db.db",
-      .options = {{"--northbound", "REMOTE",
-                   "read this database instead of a file; separate several remotes with commas", nullptr,
-                   take_northbound},
-                  {"--sandbox", "", "read the local sandbox; FILE is then its configuration",
-                   &Arguments::sandbox},
-                  kPrivateKey,
-                  kCertificate,
-                  kCaCert,
-                  {"--format", "REPORT", "output format: text, json or sarif", nullptr, take_audit_format},
-                  {"--full", "", "list every finding and row", &Arguments::full},
-                  kDiagnostics,
-                  kJson},
-      .word = "FILE",
-      .run = run_audit};
+  return {.name = "audit",
+          .group = CommandGroup::inspect,
+          .summary = "like `validate`, but for the rows of any northbound database",
+          .detail =
+              "Checks every row of a northbound database, whichever program manages it, for mistakes such as "
+              "duplicate addresses, ACLs that OVN ignores or that never apply, and unused rows. It needs no "
+              "configuration and writes nothing.\n\n"
+              "FILE is a copy of a standalone or clustered database file. With --sandbox, it is the "
+              "configuration of the sandbox. --live needs --northbound.\n\n"
+              "Exits with 0 if there is no error, with 2 "
+              "if there are errors, and with 1 if the database cannot be read.",
+          .example = "kiln audit /var/lib/ovn/ovnnb_db.db",
+          .options = {{"--northbound", "REMOTE",
+                       "read this database instead of a file; separate several remotes with commas", nullptr,
+                       take_northbound},
+                      kPrivateKey,
+                      kCertificate,
+                      kCaCert,
+                      {"--full", "", "list every finding and row", &Arguments::full},
+                      kDiagnostics},
+          .sources = "local|live|sandbox",
+          .formats = "text|json|github|sarif",
+          .word = "FILE",
+          .run = run_audit};
 }
 
 }  // namespace kiln::cli

@@ -67,10 +67,9 @@ CommandSpec backup_command() {
                    take_keep},
                   {"--encrypt-to", "FILE", "encrypt to the age(1) or SSH public keys in FILE, one per line",
                    nullptr, take_text<&Arguments::age_file>},
-                  kSandbox,
-                  kDiagnostics,
-                  kJson,
-                  kJsonInto},
+                  kDiagnostics},
+      .sources = "live|sandbox",
+      .formats = "text|json",
       .run = with_wanted<run_backup>};
 }
 

@@ -7,6 +7,7 @@
 #include "base/json_text.h"
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
+#include "cli/shared_options.h"
 #include "cli/terminal.h"
 #include "engine/credentials/authority_store.h"
 #include "engine/credentials/pending_rotation.h"
@@ -138,6 +139,11 @@ ExitCode set_authority(Wanted& wanted, const Arguments& arguments, World& world,
 }
 
 ExitCode run_ca(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
+  const bool is_local = arguments.word == "init" || (arguments.word == "set" && !arguments.auto_approve);
+  if (const std::string why =
+          why_wrong_source(arguments, is_local, "`init`, or `set` without --auto-approve");
+      !why.empty())
+    return screen.fail(ExitCode::usage, why);
   if (arguments.word == "set") return set_authority(wanted, arguments, world, screen);
   if (const CaSpec& ca = wanted.desired.ca; arguments.word == "init") {
     engine::AuthorityStore store(ca, world.files, world.random, world.clock);
@@ -174,9 +180,9 @@ CommandSpec ca_command() {
                        "rotate without this node, which then loses its connections; repeatable", nullptr,
                        take_nodes<&Arguments::without>, true},
                       kLockTimeout,
-                      kDiagnostics,
-                      kJson,
-                      kJsonInto},
+                      kDiagnostics},
+          .sources = "live|local",
+          .formats = "text|json",
           .verbs = "show|rotate|init|set",
           .needs_nodes = true,
           .why_no_sandbox = kWorksOnCertificates,

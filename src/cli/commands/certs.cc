@@ -109,7 +109,7 @@ ExitCode run_certs(Wanted& wanted, const Arguments& arguments, World& world, Scr
 
 CommandSpec certs_command() {
   return {.name = "certs",
-          .group = CommandGroup::inspect,
+          .group = CommandGroup::change,
           .summary = "list certificates, or reissue them",
           .detail =
               "Lists the certificates of the CA and of each daemon, with expiry and serial number. Also "
@@ -122,7 +122,9 @@ CommandSpec certs_command() {
               "else.",
           .example = "kiln certs reissue n2 ovn-northd",
           .takes_file = true,
-          .options = {kOnlyNode, kAutoApprove, kLockTimeout, kDiagnostics, kJson, kJsonInto},
+          .options = {kOnlyNode, kAutoApprove, kLockTimeout, kDiagnostics},
+          .sources = "live",
+          .formats = "text|json",
           .words = "reissue|NODE|NAME",
           .needs_nodes = true,
           .why_no_sandbox = kWorksOnCertificates,

@@ -4,8 +4,8 @@
 #include "cli/screen.h"
 #include "cli/world.h"
 
-/// One function for each command, in the file of its name: what it is called, its options, its help, and what
-/// runs it.
+/// One function for each command, in the file of its name (`report` is in status.cc): its options, its help,
+/// and the function that runs it.
 
 namespace kiln::cli {
 

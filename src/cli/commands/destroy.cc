@@ -29,13 +29,12 @@ CommandSpec destroy_command() {
           .takes_file = true,
           .options = {{"--name", "NAME", "confirm with the cluster name instead of a prompt", nullptr,
                        take_text<&Arguments::cluster>},
-                      kSandbox,
                       kPurge,
                       kFolder,
                       kLockTimeout,
-                      kDiagnostics,
-                      kJson,
-                      kJsonInto},
+                      kDiagnostics},
+          .sources = "live|sandbox",
+          .formats = "text|json",
           .run = with_wanted<run_destroy>};
 }
 

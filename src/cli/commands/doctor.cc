@@ -18,12 +18,6 @@
 namespace kiln::cli {
 namespace {
 
-std::string take_doctor_format(Arguments& arguments, const std::string& value) {
-  arguments.json = arguments.json || value == "json";
-  arguments.format = value;
-  return one_of(value, {"text", "json", "prometheus"});
-}
-
 ExitCode doctor_exit_code(Health verdict) {
   switch (verdict) {
     case Health::pass:
@@ -60,10 +54,6 @@ ExitCode examine_deployment(const Arguments& arguments, World& world, Screen& sc
 }
 
 ExitCode run_doctor(const Arguments& arguments, World& world, Screen& screen) {
-  if (arguments.json && arguments.format == "prometheus") {
-    screen.error("--json and --format=prometheus both print to stdout", "use --json-into FILE for the JSON");
-    return ExitCode::usage;
-  }
   render::DoctorRun run{config::absolute_path(arguments.file, ""), world.clock.now(), {}};
   std::string metrics;
   const auto examine = [&](const Arguments&, World&, Screen&) {
@@ -108,13 +98,10 @@ CommandSpec doctor_command() {
               "The metrics for Prometheus are also printed and written if doctor cannot run its checks.",
           .example = "kiln doctor --json",
           .takes_file = true,
-          .options = {kSandbox,
-                      kJson,
-                      kJsonInto,
-                      {"--format", "RESULT", "output format: text, json or prometheus", nullptr,
-                       take_doctor_format},
-                      {"--metrics-file", "FILE", "also replace FILE atomically with metrics for Prometheus",
+          .options = {{"--metrics-file", "FILE", "also replace FILE atomically with metrics for Prometheus",
                        nullptr, take_new_file<&Arguments::metrics_file>}},
+          .sources = "live|sandbox",
+          .formats = "text|json|prometheus",
           .starts_sandbox = true,  // run_doctor() checks for it, because a missing one shows in the metrics
           .run = run_doctor};
 }

@@ -32,15 +32,7 @@ std::string take_drops_address(Arguments& arguments, const std::string& value) {
   return Prefix::parse(value) ? "" : "`" + value + "` is neither an IP address nor a network";
 }
 
-std::string take_drops_format(Arguments& arguments, const std::string& value) {
-  arguments.json = arguments.json || value == "json";
-  arguments.format = value;
-  return one_of(value, {"text", "toml", "json"});
-}
-
 std::string why_no_drops(const Arguments& arguments) {
-  if (arguments.json && !arguments.format.empty() && arguments.format != "json")
-    return "--json cannot be used with --format " + arguments.format;
   if (!arguments.nodes.empty() && arguments.sandbox) return no_node_in_sandbox(arguments.nodes.front());
   if (!arguments.nodes.empty() && !arguments.drops.logs.empty())
     return "--log replaces the logs of the nodes, so it cannot be used with --node";
@@ -141,10 +133,9 @@ CommandSpec drops_command() {
            {"--log", "FILE",
             "read this log of ovn-controller and its rotated copies, not the logs of the nodes; repeatable",
             nullptr, take_drops_value<&DropsArguments::logs>, true},
-           {"--format", "SUMMARY", "output format: text, toml or json", nullptr, take_drops_format},
-           {"--full", "", "list every row, not only the first 20 of each table", &Arguments::full},
-           kSandbox,
-           kJson},
+           {"--full", "", "list every row, not only the first 20 of each table", &Arguments::full}},
+      .sources = "live|sandbox",
+      .formats = "text|json|toml",
       .needs_nodes = true,
       .run = run_drops};
 }

@@ -57,7 +57,7 @@ CommandSpec exec_command() {
               "variables of `kiln sandbox env`.",
           .example = "kiln exec n1 -- ovn-nbctl show",
           .takes_file = true,
-          .options = {kSandbox},
+          .sources = "live|sandbox",
           .takes_command = true,
           .needs_nodes = true,
           .run = run_exec};

@@ -5,6 +5,7 @@
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
 #include "cli/saved.h"
+#include "cli/shared_options.h"
 #include "cli/terminal.h"
 #include "config/git/git_revision.h"
 #include "model/slugs.h"
@@ -78,6 +79,9 @@ std::string blame_text(const Plan& plan, const std::vector<ResourceId>& of) {
 }
 
 ExitCode run_explain(const Arguments& arguments, World& world, Screen& screen) {
+  const bool is_local = is_slug(arguments.step) || is_saved_plan(arguments.file, world);
+  if (const std::string why = why_wrong_source(arguments, is_local, "a slug or a saved plan"); !why.empty())
+    return screen.fail(ExitCode::usage, why);
   if (is_slug(arguments.step)) return explain_slug(arguments.step, screen);
   ExitCode code = ExitCode::done;
   const std::optional<Plan> plan = plan_of(arguments, world, screen, code);
@@ -117,7 +121,7 @@ CommandSpec explain_command() {
               "cause, an example and the fix. Needs no FILE.",
           .example = "kiln explain chassis/n2",
           .takes_file = true,
-          .options = {kSandbox},
+          .sources = "live|local|sandbox",
           .takes_step = true,
           .run = run_explain};
 }

@@ -10,11 +10,6 @@
 namespace kiln::cli {
 namespace {
 
-std::string take_picture(Arguments& arguments, const std::string& value) {
-  arguments.format = value;
-  return one_of(value, {"svg", "dot", "mermaid"});
-}
-
 std::string network_svg(const render::Picture& picture, const render::Graphviz& graphviz, Screen& screen) {
   if (!render::is_large(picture)) return render::picture_svg(picture);
   screen.talk(
@@ -34,8 +29,6 @@ std::string router_svg(const render::Picture& picture, const render::Graphviz& g
 }
 
 ExitCode run_graph(const Arguments& arguments, World& world, Screen& screen) {
-  if (arguments.local && arguments.sandbox)
-    return screen.fail(ExitCode::usage, "--local reads no database, so it cannot be used with --sandbox");
   const std::optional<Wanted> wanted = load_wanted(arguments, world, screen);
   if (!wanted) return ExitCode::invalid;
   std::optional<survey::Status> status;
@@ -73,13 +66,11 @@ CommandSpec graph_command() {
               "uses Graphviz if that is installed. The formats dot and mermaid have every object.",
           .example = "kiln graph > edge.svg",
           .takes_file = true,
-          .options = {{"--format", "PICTURE", "output format: svg (default), dot or mermaid", nullptr,
-                       take_picture},
-                      {"--router", "NAME", "draw only this router and what is connected to it", nullptr,
+          .options = {{"--router", "NAME", "draw only this router and what is connected to it", nullptr,
                        take_text<&Arguments::router>},
-                      {"--local", "", "draw only the configuration; contact no host", &Arguments::local},
-                      kSandbox,
                       kRevision},
+          .sources = "live|local|sandbox",
+          .formats = "svg|dot|mermaid",
           .run = run_graph};
 }
 

@@ -106,18 +106,18 @@ CommandSpec history_command() {
           .summary = "list past runs from this and other machines",
           .detail =
               "Lists the runs in the local journal, newest first. Then lists runs from other machines: the "
-              "northbound database records the last 50 runs.\n\n"
+              "northbound database records the last 50 runs. --local reads only the journal, also that of "
+              "--sandbox.\n\n"
               "To show one run with its steps and actions, give RUN: at least the first four characters of "
               "its id.",
           .example = "kiln history -n 1 -v",
           .takes_file = true,
           .options = {{"-n,--newest", "N", "show the newest N runs (default: 20)", nullptr, take_newest},
-                      {"--local", "", "read only the local journal; contact no host", &Arguments::local},
                       {"--host-timeout", "SPAN", "how long to wait for a central node (default: 30s)",
-                       nullptr, take_host_timeout},
-                      kSandbox,
-                      kJson,
-                      kJsonInto},
+                       nullptr, take_host_timeout}},
+          .sources = "live|local|sandbox",
+          .formats = "text|json",
+          .beside_sandbox = "--local",
           .takes_run = true,
           .run = with_wanted<run_history>};
 }

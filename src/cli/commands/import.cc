@@ -7,6 +7,7 @@
 #include "cli/remote_options.h"
 #include "cli/sandbox_target.h"
 #include "cli/session.h"
+#include "cli/shared_options.h"
 #include "cli/write_checked.h"
 #include "config/load.h"
 #include "config/paths.h"
@@ -81,6 +82,8 @@ std::string why_no_source(const Arguments& arguments) {
   const bool of_hosts = !arguments.init.nodes.empty();
   if (arguments.sandbox && (of_tree || of_hosts || !remote.remotes.empty()))
     return "--sandbox cannot be used with --northbound, --host, --from or --tree";
+  if (std::string why = why_wrong_source(arguments, !arguments.tree.empty(), "--tree"); !why.empty())
+    return why;
   if (remote.remotes.empty()) {
     if (!(remote.private_key + remote.certificate + remote.ca_cert).empty())
       return "the TLS options need --northbound";
@@ -203,7 +206,6 @@ CommandSpec import_command() {
            {"--northbound", "REMOTE",
             "read this database instead of hosts; separate several remotes with commas", nullptr,
             take_northbound},
-           {"--sandbox", "", "read the logical networks of the local sandbox", &Arguments::sandbox},
            {"--api", "", "with --northbound or --sandbox, also import the objects of `kiln serve`",
             &Arguments::with_api},
            kPrivateKey,
@@ -222,6 +224,7 @@ CommandSpec import_command() {
            {"--ssh-known-hosts", "FILE", "the SSH known_hosts file", nullptr,
             take_init<&InitAnswers::known_hosts>},
            {"--force", "", "overwrite FILE if it exists", &Arguments::force}},
+      .sources = "live|local|sandbox",
       .run = run_import};
 }
 

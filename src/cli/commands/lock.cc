@@ -117,8 +117,8 @@ CommandSpec lock_command() {
           .takes_file = true,
           .options = {{"--reason", "TEXT", "why you break the lock; required for `break`", nullptr,
                        take_text<&Arguments::reason>},
-                      kSandbox,
                       kDiagnostics},
+          .sources = "live|sandbox",
           .verbs = "status|break",
           .run = with_wanted<run_lock>};
 }

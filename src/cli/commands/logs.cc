@@ -108,25 +108,17 @@ render::LogColumns columns_of(const std::vector<survey::HostLog>& hosts, const C
   return columns;
 }
 
-class Shower {
- public:
-  Shower(const Arguments& arguments, render::LogColumns columns, Screen& screen)
-      : json_(arguments.json), columns_(columns), screen_(screen) {}
-
-  void show(const survey::LogLines& come) {
-    for (const std::string& problem : told_together(come.problems)) screen_.error(problem, "");
-    for (const HostName& host : come.back) screen_.talk("kiln: " + host + " is reachable again\n");
+void show_lines(const survey::LogLines& come, const render::LogColumns& columns, Screen& screen) {
+  for (const std::string& problem : told_together(come.problems)) screen.error(problem, "");
+  for (const HostName& host : come.back) screen.talk("kiln: " + host + " is reachable again\n");
+  const auto all_lines = [&](bool as_json) {
     std::string text;
     for (const survey::LogLine& line : come.lines)
-      text += json_ ? render::log_json(line) : render::log_text(line, columns_, screen_.out_style());
-    if (!text.empty()) screen_.result(text);
-  }
-
- private:
-  bool json_;
-  render::LogColumns columns_;
-  Screen& screen_;
-};
+      text += as_json ? render::log_json(line) : render::log_text(line, columns, screen.out_style());
+    return text;
+  };
+  if (!come.lines.empty()) screen.result([&] { return all_lines(false); }, [&] { return all_lines(true); });
+}
 
 void keep_newest(survey::LogLines& come, std::size_t most) {
   if (come.lines.size() > most)
@@ -134,6 +126,8 @@ void keep_newest(survey::LogLines& come, std::size_t most) {
 }
 
 ExitCode run_logs(Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
+  if (arguments.follow && !arguments.json_into.empty())
+    return screen.fail(ExitCode::usage, "--json-into cannot be used with --follow; use --json");
   const RunInput& desired = wanted.desired;
   for (const std::string& word : arguments.words)
     if (wanted.whole && wanted.whole->nodes.contains(word))
@@ -150,18 +144,18 @@ ExitCode run_logs(Wanted& wanted, const Arguments& arguments, World& world, Scre
   engine::Seams seams{arguments.sandbox ? sandbox_logs : session.seams().transport, world.clock, world.random,
                       session.seams().events};
   std::vector<survey::HostLog> hosts = logs_of(*chosen, desired, since_ms, most);
-  Shower shower(arguments, columns_of(hosts, *chosen), screen);
+  const render::LogColumns columns = columns_of(hosts, *chosen);
   engine::ThreadRunner runner;
   survey::LogLines first = survey::read_logs(hosts, seams, session.limits(), runner);
   keep_newest(first, most);
-  shower.show(first);
+  show_lines(first, columns, screen);
   if (!arguments.follow) return first.problems.empty() ? ExitCode::done : ExitCode::failed;
 
   const Interrupts interrupts(false);
   engine::ThreadWaiter waiter;
   survey::follow_logs(hosts, seams, session.limits(), waiter, interrupts.asked(),
                       [&](const survey::LogLines& come) {
-                        shower.show(come);
+                        show_lines(come, columns, screen);
                         return world.out.stream.good();
                       });
   return ExitCode::done;
@@ -180,7 +174,7 @@ CommandSpec logs_command() {
           "DAEMON is nb, sb, ovn-northd, ovn-controller, ovsdb-server, ovs-vswitchd, provider or relay. "
           "You can also give a systemd unit or a service: central, chassis or switch. FILE must end in "
           ".toml or contain a slash.\n\n"
-          "Without --follow, exits with 1 if a host is unreachable.",
+          "The JSON has one object per log line. Without --follow, exits with 1 if a host is unreachable.",
       .example = "kiln logs n2 ovn-controller -f",
       .takes_file = true,
       .options = {{"-f,--follow", "", "keep printing new lines until interrupted", &Arguments::follow},
@@ -188,9 +182,9 @@ CommandSpec logs_command() {
                    "show only lines newer than a duration (90s, 15m, 2h, 3d) or a time (2026-11-21T21:10Z)",
                    nullptr, take_log_since},
                   {"-n,--lines", "N", "show the newest N lines (default: 100, or 10000 with --since)",
-                   nullptr, take_lines},
-                  kSandbox,
-                  {"--json", "", "print one JSON object per log line", &Arguments::json}},
+                   nullptr, take_lines}},
+      .sources = "live|sandbox",
+      .formats = "text|json",
       .words = "NODE|DAEMON",
       .needs_nodes = true,
       .run = with_wanted<run_logs>};

@@ -168,7 +168,6 @@ CommandSpec plan_command() {
            {"--detailed-exitcode", "",
             "exit with 2 if there are changes or problems, or with 10 if the only issue is unreachable hosts",
             &Arguments::detailed_exitcode},
-           kSandbox,
            kFull,
            kNode,
            kExclude,
@@ -185,10 +184,9 @@ CommandSpec plan_command() {
            kOnFailedCheck,
            kAllowLoss,
            kDiagnostics,
-           kFormat,
-           kMostBytes,
-           kJson,
-           kJsonInto},
+           kMostBytes},
+      .sources = "live|sandbox",
+      .formats = "text|json|markdown|html",
       .run = run_plan};
 }
 

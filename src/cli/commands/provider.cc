@@ -346,8 +346,8 @@ CommandSpec provider_command() {
                       {"--check", "", "sync: only show the differences, and exit with 2 if there are any",
                        &Arguments::check},
                       kAutoApprove,
-                      kAllowLoss,
-                      kSandbox},
+                      kAllowLoss},
+          .sources = "live|sandbox",
           .verbs = "env|register|sync",
           .run = run_provider_command};
 }

@@ -40,8 +40,9 @@ CommandSpec reboot_command() {
               "again. If a node does not come back, kiln stops (exit code 7).",
           .example = "kiln reboot --exclude n3",
           .takes_file = true,
-          .options = {kOnlyNode, kExclude, kAutoApprove, kAllowLoss, kLockTimeout, kDiagnostics, kJson,
-                      kJsonInto},
+          .options = {kOnlyNode, kExclude, kAutoApprove, kAllowLoss, kLockTimeout, kDiagnostics},
+          .sources = "live",
+          .formats = "text|json",
           .needs_nodes = true,
           .why_no_sandbox = kWorksOnHosts,
           .run = with_wanted<run_reboot>};

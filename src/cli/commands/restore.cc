@@ -2,6 +2,7 @@
 
 #include "cli/commands/commands.h"
 #include "cli/option_values.h"
+#include "cli/shared_options.h"
 #include "cli/terminal.h"
 #include "engine/backup/drill.h"
 #include "engine/maintenance/maintenance.h"
@@ -21,6 +22,8 @@ Result<> show_drill(const Arguments& arguments, const World& world, Screen& scre
 }
 
 ExitCode run_restore(const Arguments& arguments, World& world, Screen& screen) {
+  if (const std::string why = why_wrong_source(arguments, arguments.drill, "--drill"); !why.empty())
+    return screen.fail(ExitCode::usage, why);
   if (arguments.drill) {
     const Result<> shown = show_drill(arguments, world, screen);
     return shown ? ExitCode::done : screen.fail(ExitCode::failed, shown.error().text(), kUnchanged);
@@ -61,12 +64,11 @@ CommandSpec restore_command() {
                        &Arguments::drill},
                       {"--identity", "FILE", "the age(1) or SSH private key for an encrypted backup", nullptr,
                        take_text<&Arguments::age_file>},
-                      kSandbox,
                       kFolder,
                       kLockTimeout,
-                      kDiagnostics,
-                      kJson,
-                      kJsonInto},
+                      kDiagnostics},
+          .sources = "live|local|sandbox",
+          .formats = "text|json",
           .takes_backup = true,
           .run = run_restore};
 }

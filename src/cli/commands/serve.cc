@@ -245,8 +245,8 @@ CommandSpec serve_command() {
            {"--networks", "FILE",
             "read the configured networks from this file, which `kiln apply` writes to a node", nullptr,
             take_text<&Arguments::networks>},
-           kSandbox,
            kOvn},
+      .sources = "live|sandbox",
       .starts_sandbox = true,
       .run = run_serve};
 }

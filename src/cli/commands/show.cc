@@ -52,10 +52,9 @@ CommandSpec show_command() {
           .options = {{"--exit-code", "", "exit with 2 if the plan changes anything",
                        &Arguments::detailed_exitcode},
                       kFull,
-                      kFormat,
-                      kMostBytes,
-                      kJson,
-                      kJsonInto},
+                      kMostBytes},
+          .sources = "local",
+          .formats = "text|json|markdown|html",
           .why_no_sandbox = "it reads only the saved plan, also one from `kiln plan --sandbox`",
           .run = run_show};
 }

@@ -31,6 +31,7 @@ CommandSpec sudoers_command() {
           .example = "kiln sudoers",
           .takes_file = true,
           .options = {kOnlyNode},
+          .sources = "local",
           .needs_nodes = true,
           .why_no_sandbox = kWorksOnHosts,
           .run = with_wanted<run_sudoers>};

@@ -84,8 +84,8 @@ CommandSpec support_command() {
           .options = {{"-o,--out", "FILE", "the archive to write (default: kiln-support-CLUSTER-TIME.tar.gz)",
                        nullptr, take_new_file<&Arguments::out>},
                       {"--node", "NODE", "collect logs and state from this node only; repeatable", nullptr,
-                       take_nodes<&Arguments::nodes>, true},
-                      kSandbox},
+                       take_nodes<&Arguments::nodes>, true}},
+          .sources = "live|sandbox",
           .needs_nodes = true,
           .run = with_wanted<run_support>};
 }

@@ -135,7 +135,7 @@ CommandSpec test_command() {
   return {
       .name = "test",
       .group = CommandGroup::inspect,
-      .summary = "run the [[checks]] with real packets in a sandbox",
+      .summary = "run the [[checks]] with real packets, on this machine or --live",
       .detail =
           "Loads the logical networks into a temporary OVN on this machine, and sends the request and the "
           "reply of each check through it. It needs no root and contacts no host. If OVN is not installed, "
@@ -143,7 +143,8 @@ CommandSpec test_command() {
           "`kiln sandbox fetch` first.\n\n"
           "A failed check names the rule that decided it; -v does so for every probe. Exits with 1 if a "
           "check "
-          "fails or cannot be decided, or if OVN rejects a row.",
+          "fails or cannot be decided, or if OVN rejects a row.\n\n"
+          "With --live or --sandbox, this is `kiln verify`, and takes only the options of that command.",
       .example = "kiln test --since main",
       .takes_file = true,
       .options = {{"--since", "REF", "also list the traffic that is newly allowed or denied since commit REF",
@@ -159,12 +160,9 @@ CommandSpec test_command() {
                   {"--junit", "FILE", "also write the result to FILE as JUnit XML", nullptr,
                    take_new_file<&Arguments::junit>},
                   kDiagnostics,
-                  kFormat,
-                  kMostBytes,
-                  kJson,
-                  kJsonInto},
-      .why_no_sandbox =
-          "it always starts a temporary sandbox; `kiln verify --sandbox` runs the checks on the running one",
+                  kMostBytes},
+      .sources = "local|live|sandbox",
+      .formats = "text|json|markdown|html",
       .run = with_wanted<run_test>};
 }
 

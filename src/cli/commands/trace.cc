@@ -83,19 +83,19 @@ CommandSpec trace_command() {
           "Sends a request and its reply through a temporary OVN on this machine, and lists the switches, "
           "ACLs, routers, routes, NAT rules and load balancers that they pass. It also tries the other "
           "addresses that a check between FROM and TO covers, and shows each verdict that differs. Exits "
-          "with 0 whether the first connection is allowed or denied, and with 1 if kiln cannot decide it.",
+          "with 0 whether the first connection is allowed or denied, and with 1 if kiln cannot decide it.\n\n"
+          "With --live or --sandbox, it uses a copy of that northbound database instead of the "
+          "configuration.",
       .example = "kiln trace web/web1 db/db1 tcp/5432",
       .takes_file = true,
-      .options = {{"--live", "", "use a copy of the live northbound database instead of the configuration",
-                   &Arguments::live},
-                  {"--sandbox", "", "like --live, with the northbound database of the local sandbox",
-                   &Arguments::sandbox},
-                  {"-4,--ipv4", "", "try only IPv4 addresses", &Arguments::ipv4},
+      .options = {{"-4,--ipv4", "", "try only IPv4 addresses", &Arguments::ipv4},
                   {"-6,--ipv6", "", "try only IPv6 addresses", &Arguments::ipv6},
                   kDown,
                   kOvn,
-                  kRevision,
-                  kJson},
+                  kRevision},
+      .sources = "local|live|sandbox",
+      .formats = "text|json",
+      .beside_sandbox = "--live",
       .operands = "FROM TO SERVICE",
       .run = run_trace};
 }

@@ -57,6 +57,7 @@ CommandSpec trust_command() {
           .example = "kiln trust scan --node n4",
           .takes_file = true,
           .options = {kOnlyNode},
+          .sources = "live",
           .verbs = "scan",
           .needs_nodes = true,
           .why_no_sandbox = kWorksOnHosts,

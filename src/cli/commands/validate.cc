@@ -26,14 +26,17 @@ ExitCode run_validate(Wanted& wanted, const Arguments& arguments, World& /*world
 CommandSpec validate_command() {
   return {.name = "validate",
           .group = CommandGroup::inspect,
-          .summary = "check the configuration without contacting any host",
+          .summary = "check the configuration without any host; see also `audit`",
           .detail =
               "Reads FILE and the files that it includes, and reports errors and warnings. Exits with 3 if "
               "the configuration is invalid. Each message ends with a slug in brackets; `kiln explain "
-              "SLUG` explains it.",
+              "SLUG` explains it.\n\n"
+              "The errors and warnings are the result, so --format and --diagnostics do the same.",
           .example = "kiln validate examples/three-nodes.toml",
           .takes_file = true,
           .options = {kRevision, kRequireClean, kAllowedSigners, kDiagnostics},
+          .sources = "local",
+          .formats = "text|json|github|sarif",
           .why_no_sandbox = kReadsNoDeployment,
           .run = with_wanted<run_validate>};
 }

@@ -53,16 +53,18 @@ ExitCode run_verify(Wanted& wanted, const Arguments& arguments, World& world, Sc
 CommandSpec verify_command() {
   return {.name = "verify",
           .group = CommandGroup::inspect,
-          .summary = "run the [[checks]] on the deployment",
+          .summary = "run the [[checks]] on the deployment, as `test --live` does",
           .detail =
               "Checks between workloads send real packets on the hosts. All other checks run on a sandbox "
               "copy of the live northbound database, which needs OVN on this machine. Exits with 1 if a "
               "check fails. `kiln status` and `kiln doctor` then show the failure, until the check passes "
               "again.\n\n"
-              "With --sandbox, every check is simulated on a copy of the rows of the sandbox.",
+              "With --sandbox, every check is simulated on a copy of the rows of the sandbox. With --local, "
+              "this is `kiln test`.",
           .example = "kiln verify",
           .takes_file = true,
-          .options = {kSandbox, kJson, kJsonInto},
+          .sources = "live|local|sandbox",
+          .formats = "text|json",
           .run = with_wanted<run_verify>};
 }
 

@@ -79,7 +79,9 @@ CommandSpec watch_command() {
               "changes or problems remain that need an operator.",
           .example = "kiln watch /srv/ovn/kiln.toml",
           .takes_file = true,
-          .options = {kAllowedSigners, kOnFailedCheck, kJson, kJsonInto},
+          .options = {kAllowedSigners, kOnFailedCheck},
+          .sources = "live",
+          .formats = "text|json",
           .why_no_sandbox = "it follows the last applied commit, and a sandbox records none",
           .run = with_wanted<run_watch>};
 }

@@ -1,3 +1,4 @@
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -47,15 +48,20 @@ Section ports_section(const std::vector<survey::ListedPort>& ports) {
 
 }  // namespace
 
-std::string status_html(const survey::Status& status, const Desired& desired, const std::string& made_at,
-                        const std::string& reachability, const std::vector<survey::ListedPort>& ports,
-                        const Graphviz& graphviz) {
-  Document document =
-      status_document(status, true,
-                      {{.title = "Reachability", .blocks = {Figure{reachability}}},
-                       {.title = "Picture",
-                        .blocks = {Figure{picture_html(make_picture(desired, &status, nullptr), graphviz)}}},
-                       ports_section(ports)});
+std::string status_html(const std::optional<survey::Status>& status, const Desired& desired,
+                        const std::string& made_at, const std::string& reachability,
+                        const std::vector<survey::ListedPort>& ports, const Graphviz& graphviz) {
+  const Picture picture = make_picture(desired, status ? &*status : nullptr, nullptr);
+  const std::vector<Section> figures{
+      {.title = "Reachability", .blocks = {Figure{reachability}}},
+      {.title = "Picture", .blocks = {Figure{picture_html(picture, graphviz)}}},
+      ports_section(ports)};
+  Document document = status ? status_document(*status, true, figures)
+                             : Document{.command = "status",
+                                        .cluster = desired.cluster.name,
+                                        .verdict = "configuration only",
+                                        .about = "kiln contacted no host.",
+                                        .sections = figures};
   document.about = "Inspected " + made_at + ". " + document.about;
   if (!ports.empty()) {
     document.script = kSearchScript;
