@@ -70,8 +70,6 @@ inline constexpr OptionSpec kExclude{
     "--exclude", "NODE", "skip this node; repeatable", nullptr, take_nodes<&Arguments::excluded>, true};
 inline constexpr OptionSpec kRevision{"--rev", "REF", "read the configuration from this git commit", nullptr,
                                       take_text<&Arguments::revision>};
-inline constexpr OptionSpec kSandbox{"--sandbox", "", "use the local sandbox, and contact no host or remote",
-                                     &Arguments::sandbox};
 inline constexpr OptionSpec kOvn{"--ovn", "RELEASE",
                                  "the OVN release, such as 25.03 (default: [packages] ovn, or any)", nullptr,
                                  take_release};
@@ -110,8 +108,6 @@ inline constexpr OptionSpec kEmptyInclude{"--allow-empty-include",
                                           true};
 inline constexpr OptionSpec kAutoApprove{"-y,--auto-approve", "", "do not ask for approval",
                                          &Arguments::auto_approve};
-inline constexpr OptionSpec kJson{"--json", "", "print the result or the error as JSON on stdout",
-                                  &Arguments::json};
 inline constexpr OptionSpec kMostBytes{
     "--max-bytes", "N", "truncate Markdown output to N bytes (default: 60000)", nullptr, take_most_bytes};
 inline constexpr OptionSpec kFull{"--full", "", "list every resource and the step order, without grouping",

@@ -26,22 +26,12 @@ namespace {
 
 using survey::ListedPort;
 
-std::string take_list_format(Arguments& arguments, const std::string& value) {
-  arguments.json = arguments.json || value == "json";
-  arguments.format = value;
-  return one_of(value, {"table", "csv", "hosts", "ansible", "cloud-init", "json"});
-}
-
 std::string take_port(Arguments& arguments, const std::string& value) {
   arguments.words.push_back(value);
   return value.empty() ? "the port is missing" : "";
 }
 
 std::string conflict_of_options(const Arguments& arguments) {
-  if (arguments.local && arguments.sandbox)
-    return "--local reads no database, so it cannot be used with --sandbox";
-  if (arguments.json && !arguments.format.empty() && arguments.format != "json")
-    return "--json cannot be used with --format " + arguments.format;
   if (arguments.pin && !arguments.revision.empty())
     return "--pin writes to the work tree, so it cannot be used with --rev";
   if (arguments.pin && !arguments.words.empty())
@@ -121,11 +111,12 @@ ExitCode run_ports(const Arguments& arguments, World& world, Screen& screen) {
   if (const Result<> written = arguments.pin ? write_pins(*wanted, arguments, world, screen) : Result<>();
       !written)
     return stop(written.error().text(), "no pins were written", ExitCode::failed);
-  if (arguments.pin && !arguments.json && arguments.format.empty()) return ExitCode::done;
+  const bool lists = !arguments.pin || arguments.json || !arguments.format.empty();
+  if (!lists && arguments.json_into.empty()) return ExitCode::done;
   std::vector<ListedPort> ports = survey::list_ports(wanted->desired, facts ? &*facts : nullptr);
   if (const Result<> selected = select_ports(arguments, ports); !selected)
     return stop(selected.error().text(), "", ExitCode::usage);
-  screen.result([&] { return ports_text(ports, arguments.format, screen); },
+  screen.result([&] { return lists ? ports_text(ports, arguments.format, screen) : ""; },
                 [&] { return render::ports_json(wanted->desired.cluster.name, ports); });
   return ExitCode::done;
 }
@@ -144,16 +135,11 @@ CommandSpec ports_command() {
           "a revert and a rebuild then all use the same addresses.",
       .example = "kiln ports --format ansible > inventory",
       .takes_file = true,
-      .options = {{"--format", "LIST",
-                   "output format: table (default), csv, hosts, ansible, cloud-init or json", nullptr,
-                   take_list_format},
-                  {"--port", "SWITCH/PORT", "list only this port; repeatable", nullptr, take_port, true},
+      .options = {{"--port", "SWITCH/PORT", "list only this port; repeatable", nullptr, take_port, true},
                   {"--pin", "", "write the allocated and derived addresses to NAME.pins", &Arguments::pin},
-                  {"--local", "", "use only the configuration and its pins; read no database",
-                   &Arguments::local},
-                  kSandbox,
-                  kRevision,
-                  kJson},
+                  kRevision},
+      .sources = "live|local|sandbox",
+      .formats = "text|table|csv|hosts|ansible|cloud-init|json",
       .run = run_ports};
 }
 

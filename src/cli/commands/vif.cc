@@ -277,9 +277,8 @@ ExitCode run_vif(const Arguments& arguments, World& world, Screen& screen) {
     screen.error("--node is only for `plug INTERFACE PORT` and `unplug INTERFACE`", "see `kiln vif --help`");
     return ExitCode::usage;
   }
-  if ((arguments.sandbox || arguments.local) &&
-      (arguments.word != "xml" || arguments.sandbox == arguments.local)) {
-    screen.error("only `xml` takes --sandbox or --local, and only one of them", "see `kiln vif --help`");
+  if ((arguments.sandbox || arguments.local || arguments.live) && arguments.word != "xml") {
+    screen.error("only `xml` takes --local, --live or --sandbox", "see `kiln vif --help`");
     return ExitCode::usage;
   }
   if (arguments.word == "netavark") return run_netavark_plugin(arguments, world, screen);
@@ -315,10 +314,8 @@ CommandSpec vif_command() {
                   {"--mac", "MAC", "plug: the VM's MAC address", nullptr, take_vif_mac},
                   {"--vm-id", "UUID", "plug: the VM's id", nullptr, take_vm_id},
                   {"--vdsm", "", "run as a hook of vdsm, and take the arguments from its environment",
-                   &Arguments::vdsm},
-                  {"--local", "", "xml: use only the configuration and its pins; read no database",
-                   &Arguments::local},
-                  kSandbox},
+                   &Arguments::vdsm}},
+      .sources = "live|local|sandbox",
       .words = "ARGUMENT",
       .verbs = "plug|unplug|xml|host-id|netavark",
       .starts_sandbox = true,  // show_interface() looks for it, because only that knows the file
