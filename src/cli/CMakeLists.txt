@@ -16,7 +16,7 @@ kiln_layer(cli RANK 13
   TESTS arguments_test.cc cli_test.cc complete_test.cc drops_test.cc exit_code_test.cc explain_test.cc
     fmt_test.cc git_guards_test.cc history_hosts_test.cc import_test.cc init_test.cc interrupt_test.cc
     json_test.cc logs_test.cc manual_test.cc program_test.cc sandbox_option_test.cc screen_test.cc
-    terminal_test.cc
+    shared_options_test.cc terminal_test.cc
     ../render/golden_for_test.cc ../render/schema_for_test.cc)
 set_source_files_properties(version.cc PROPERTIES COMPILE_DEFINITIONS KILN_VERSION="${KILN_VERSION}")
 

@@ -195,6 +195,32 @@ TOML
   shows "web/web1"
 }
 
+@test "the options for the source and the output mean the same in each command" {
+  run -1 kiln test --sandbox
+  apply --sandbox
+  run -0 kiln test --sandbox --format json --json-into test.json
+  run -0 --separate-stderr kiln verify --sandbox --json
+  [ "$(field checks.0.id <<< "$output")" = "$(field checks.0.id < test.json)" ]
+  run -0 kiln verify --local
+  shows "3 checks passed"
+  run -0 kiln trace --local --format json web/web1 db/db1 tcp/22
+  run -0 kiln report --local
+  shows "configuration only*Reachability*@db*web/web1"
+  [[ $output != *"not available"* ]]
+  [[ $output != *"pending changes"* ]]
+  run -0 kiln status --sandbox --format html --json-into status.json
+  shows "healthy*Reachability*web/web1"
+  [ "$(field cluster < status.json)" = shop ]
+  run -0 kiln logs --sandbox -n 3 --json-into logs.json
+  [ "$(grep -c '^{' logs.json)" = 3 ]
+  run -0 --separate-stderr kiln audit --sandbox --format sarif --json-into audit.json
+  [ "$(field version <<< "$output")" = 2.1.0 ]
+  [ "$(< audit.json)" = "$(kiln audit --sandbox --json)" ]
+  run -0 --separate-stderr kiln ports --local --pin --json-into ports.json
+  [ -z "$output" ]
+  grep -q web/web1 ports.json
+}
+
 @test "provider env leads to the provider of the sandbox" {
   printf '[provider]\nhost = "api.example.net"\n[provider.users.ann]\npassword = { env = "ANN" }\n' >> "$file"
   run -0 kiln provider env --sandbox
