@@ -1,11 +1,17 @@
 # Copy to .github/workflows/kiln.yml; see docs/guides/ci.md. Set the variable KILN_IMAGE to your image of kiln.
 # The self-hosted runners need kiln, gh and an SSH key for the hosts. Anyone who can push a branch can run code on them.
+# Set the repository secret KILN_CA_PASSPHRASE. A push to main only saves a plan. To apply it, run this workflow by hand.
 name: kiln
 on:
   push:
   pull_request:
   schedule:
     - cron: "17 3 * * *"
+  workflow_dispatch:
+    inputs:
+      run:
+        description: ID of the run whose saved plan to apply
+        required: true
 permissions:
   contents: read
 env:
@@ -21,7 +27,9 @@ jobs:
       - uses: actions/checkout@v4
       - run: kiln validate --diagnostics=sarif > kiln.sarif || true
       - run: kiln validate --diagnostics=github
-      - if: always()
+      # Optional: a private repository needs the paid Code Security for this.
+      - if: always() && vars.KILN_UPLOAD_SARIF == 'true'
+        continue-on-error: true
         uses: github/codeql-action/upload-sarif@v3
         with: { sarif_file: kiln.sarif }
 
@@ -57,7 +65,7 @@ jobs:
           fi
 
   plan:
-    if: github.ref == 'refs/heads/main'
+    if: github.event_name == 'push' && github.ref == 'refs/heads/main'
     needs: validate
     runs-on: self-hosted
     steps:
@@ -72,19 +80,27 @@ jobs:
       - run: |
           mapfile -t losses < site.losses
           kiln plan --require-clean "${losses[@]}" -o site.plan --format=html > plan.html
-      - run: kiln show site.plan --format=markdown >> "$GITHUB_STEP_SUMMARY"
+      - run: |
+          echo "To apply this plan: \`gh workflow run kiln -f run=$GITHUB_RUN_ID\`" >> "$GITHUB_STEP_SUMMARY"
+          kiln show site.plan --format=markdown >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v4
-        with: { name: plan, path: "site.plan\nsite.losses\nplan.html" }
+        with: { name: "plan-${{ github.sha }}", path: "site.plan\nsite.losses\nplan.html" }
 
   apply:
-    needs: plan
+    if: github.event_name == 'workflow_dispatch'
     runs-on: self-hosted
-    environment: production # the environment's reviewers approve the saved plan
+    permissions: { actions: read, contents: read }
+    environment: production # if your GitHub plan has required reviewers, they are a second approval
     concurrency: kiln-apply
     steps:
       - uses: actions/checkout@v4
+        with: { fetch-depth: 0 }
+      # The name contains the commit, so this step fails if main has changed since the plan.
       - uses: actions/download-artifact@v4
-        with: { name: plan }
+        with:
+          name: plan-${{ github.sha }}
+          run-id: ${{ inputs.run }}
+          github-token: ${{ github.token }}
       - run: |
           mapfile -t losses < site.losses
           kiln apply site.plan "${losses[@]}" --lock-timeout 10m

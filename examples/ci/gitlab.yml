@@ -10,7 +10,7 @@ variables:
   GITLAB_HOST: $CI_SERVER_URL
 
 .merged: &merged
-  - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
 
 validate:
   stage: validate
@@ -46,7 +46,8 @@ comment:
 
 plan:
   stage: plan
-  rules: *merged
+  rules:
+    - *merged
   script:
     # Each trailer `Allow-Loss: SUBJECT` since the last applied commit becomes an option.
     - |
@@ -61,8 +62,11 @@ plan:
 
 apply:
   stage: apply
-  rules: *merged
-  environment: production # the environment's approvers approve the saved plan
+  rules:
+    - <<: *merged
+      when: manual # read the log of `plan`, then start this job
+      allow_failure: false
+  environment: production
   resource_group: production
   script:
     - mapfile -t losses < site.losses

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
-# The example pipelines turn the trailer `Allow-Loss` into --allow-loss, as in docs/guides/ci.md.
+# The example pipelines wait for approval, and turn the trailer `Allow-Loss` into --allow-loss, as in docs/guides/ci.md.
 
 load network
 
@@ -16,24 +16,31 @@ setup() {
 
 pipeline() (cd runner && PATH=${KILN%/*}:$PATH XDG_STATE_HOME=$PWD/state "$root/examples/ci/timer/kiln-pipeline" "$PWD/kept")
 
-# The commands of the jobs `plan` and `apply`. Each job has its own checkout, and `apply` gets only the artefacts.
-forge_pipeline() { # FORGE
-  local job
-  for job in plan apply; do
-    rm -rf "$job"
-    git clone -q site.git "$job"
-    /usr/bin/python3 -c '
-import shutil, sys, yaml
-pipeline, name = yaml.safe_load(open(sys.argv[1])), sys.argv[2]
-jobs = pipeline.get("jobs", pipeline)
-if name == "apply":
-    plan = jobs["plan"]
-    for path in plan["artifacts"]["paths"] if "artifacts" in plan else plan["steps"][-1]["with"]["path"].split():
-        shutil.copy("plan/" + path, "apply")
-print(*jobs[name].get("script", [step["run"] for step in jobs[name].get("steps", []) if "run" in step]), sep="\n")
-' "$root/examples/ci/$1.yml" "$job" > "$job.sh" || return
-    (cd "$job" && PATH=${KILN%/*}:$PATH XDG_STATE_HOME=$PWD/state GITHUB_STEP_SUMMARY=summary.md bash -eo pipefail "../$job.sh") || return
-  done
+forge() { # FORGE EVENT [RUN]
+  PATH=${KILN%/*}:$PATH /usr/bin/python3 -u "$root/tests/sandbox/forge.py" "$root/examples/ci/$1.yml" "${@:2}"
+}
+
+forge_pipeline() { forge "$1" push && forge "$1" approve; }
+
+waits_for_approval() { # FORGE
+  echo '[switches.ls1.ports.vm3]' >> "$file"
+  push "Add a port"
+  run -0 forge "$1" push
+  shows "job plan"
+  [ "$(ports)" = "ls1-vm1 ls1-vm2" ]
+  run -0 forge "$1" unattended
+  shows "job drift"
+  [[ $output != *"job apply"* ]]
+  run -0 forge "$1" approve
+  [[ $output != *"job plan"* ]]
+  [ "$(ports)" = "ls1-vm1 ls1-vm2 ls1-vm3" ]
+
+  # The saved plan is applied, and not a new one.
+  echo '[switches.ls1.ports.vm4]' >> "$file"
+  push "Add another port"
+  run -0 forge "$1" push
+  ovn-nbctl lsp-add ls1 ls1-vm4
+  run -5 forge "$1" approve
 }
 
 accepts_losses() { # PIPELINE…
@@ -54,6 +61,22 @@ accepts_losses() { # PIPELINE…
   push "Something else"
   run -0 "$@"
   [ -z "$(ports)" ]
+}
+
+@test "the GitHub pipeline applies the saved plan only after approval" { waits_for_approval github; }
+@test "the GitLab pipeline applies the saved plan only after approval" { waits_for_approval gitlab; }
+
+@test "GitHub plans although the upload of findings fails, and applies no plan of an earlier commit" {
+  echo '[switches.ls1.ports.vm3]' >> "$file"
+  push "Add a port"
+  KILN_UPLOAD_SARIF=true run -0 forge github push
+  shows "Code Security*job plan"
+  grep -qF 'gh workflow run kiln -f run=1`' summary.md
+  push "Something else"
+  run -0 forge github push
+  run -1 forge github approve 1
+  shows "no artifact"
+  [ "$(ports)" = "ls1-vm1 ls1-vm2" ]
 }
 
 @test "the timer accepts the losses in the trailers since the last applied commit, and no others" { accepts_losses pipeline; }
