@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "cli/world_for_test.h"
+#include "config/load.h"
 #include "render/golden_for_test.h"
 
 namespace kiln::cli::init_test {
@@ -61,6 +62,19 @@ TEST(Init, writes_a_network_without_hosts_or_questions) {
   Controller controller;
   expect_case("init-network", controller, {"--network"});
   EXPECT_EQ(controller.run({"validate"}).err, "");
+}
+
+TEST(Init, every_form_is_strict_and_has_no_warning) {
+  for (const std::vector<std::string>& words : {std::vector<std::string>{"init", "--network"},
+                                                {"init", "--name=edge", "--node=n1=192.0.2.11"},
+                                                {"init", "--name=edge", "--node=n1=192.0.2.11",
+                                                 "--bridge=n1:br-phys=eth1", "--provider-user=admin"}}) {
+    Controller controller;
+    ASSERT_EQ(controller.run(words).code, ExitCode::done) << words.back();
+    const config::Loaded loaded = config::load("kiln.toml", controller.files);
+    EXPECT_TRUE(loaded.desired && loaded.desired->safety.strict) << words.back();
+    EXPECT_TRUE(loaded.diags.empty()) << words.back();
+  }
 }
 
 TEST(Init, a_network_takes_a_name_and_a_file_but_no_host) {

@@ -183,6 +183,11 @@ from = "*"
 to = "db/db1"
 tcp = 22
 expect = "deny"
+
+# When you add `egress` to a security group, also set allow-dns = "dns-servers". Otherwise UDP port 53 of
+# every address stays open.
+# When you add an uplink to the router, also set `dns-servers` in each switch. The default resolver knows only
+# the names of the ports.
 )";
 }
 
