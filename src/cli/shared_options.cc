@@ -62,14 +62,16 @@ std::string resolve_shared_options(const CommandSpec& command, Arguments& argume
   const std::string format = arguments.format.empty() && arguments.json ? "json" : arguments.format;
   if (format.empty() || formats.empty()) return "";
   if (const std::string wrong = one_of(format, formats); !wrong.empty()) return "--format: " + wrong;
-  if (arguments.json && format != "json") return "--json cannot be used with --format " + format;
-  arguments.json = format == "json";
+  // Scripts rely on --json overriding these formats, and --diagnostics.
+  constexpr auto kOverridden = std::to_array<std::string_view>({"json", "text", "markdown", "html", "sarif"});
+  if (arguments.json && std::ranges::count(kOverridden, format) == 0)
+    return "--json cannot be used with --format " + format;
+  arguments.json = arguments.json || format == "json";
   // Where findings are the result, --format and --diagnostics choose the same thing.
-  if (std::ranges::count(formats, "sarif") == 0) return "";
-  const render::DiagFormat given = arguments.diagnostics;
-  take_diagnostics(arguments, format);
-  if (given == render::DiagFormat::text || given == arguments.diagnostics) return "";
-  return "--diagnostics cannot be used with " + (arguments.format.empty() ? "--json" : "--format " + format);
+  if (std::ranges::count(formats, "sarif") > 0 &&
+      (arguments.json || arguments.diagnostics == render::DiagFormat::text))
+    take_diagnostics(arguments, arguments.json ? "json" : format);
+  return "";
 }
 
 std::string why_wrong_source(const Arguments& arguments, bool is_local, const std::string& local_form) {

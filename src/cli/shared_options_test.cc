@@ -144,7 +144,7 @@ TEST(SharedOptions, two_sources_or_two_formats_are_refused) {
     if (!has(command, "--json")) continue;
     for (const std::string& format : split(command.formats, '|'))
       EXPECT_EQ(refusal_of(command, {"--json", "--format", format}).contains("--json cannot be used with"),
-                format != "json")
+                !std::set<std::string>({"json", "text", "markdown", "html", "sarif"}).contains(format))
           << command.name << ' ' << format;
   }
 }
@@ -154,8 +154,6 @@ TEST(SharedOptions, an_option_without_a_meaning_in_this_form_is_refused) {
       {"plan --local", "unknown option `--local`"},
       {"validate --live", "unknown option `--live`"},
       {"graph --json", "unknown option `--json`"},
-      {"validate --json --diagnostics sarif", "--diagnostics cannot be used with --json"},
-      {"audit nb.db --format text --diagnostics github", "--diagnostics cannot be used with --format text"},
       {"audit nb.db --live", "--live cannot be used with a database file"},
       {"audit --northbound unix:/nonexistent --local", "--local works only with a database file"},
       {"test --live --since main", "--since cannot be used with --live"},
@@ -180,6 +178,9 @@ TEST(SharedOptions, an_option_without_a_meaning_in_this_form_is_refused) {
 TEST(SharedOptions, spellings_of_another_command_give_its_result) {
   const std::vector<std::pair<std::string, std::string>> cases{
       {"test --live", "verify"},
+      {"plan --json --format markdown", "plan --json"},
+      {"validate --json --diagnostics sarif", "validate --json"},
+      {"validate --format text --diagnostics sarif", "validate --diagnostics sarif"},
       {"test --live --json", "verify --json"},
       {"test --sandbox", "verify --sandbox"},
       {"verify --local", "test"},

@@ -58,7 +58,7 @@ std::string status_page(const RunInput& desired, const std::optional<survey::Sta
 ExitCode run_status(const Arguments& arguments, World& world, Screen& screen) {
   const bool is_report = arguments.command == "report";
   const bool as_page =
-      arguments.format == "html" || (is_report && arguments.format.empty() && !arguments.json);
+      !arguments.json && (arguments.format == "html" || (is_report && arguments.format.empty()));
   if (!as_page && (arguments.local || arguments.no_reachability))
     return screen.fail(ExitCode::usage, std::string(arguments.local ? "--local" : "--no-reachability") +
                                             " works only with --format html");
