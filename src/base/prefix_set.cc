@@ -15,6 +15,24 @@ void PrefixSet::insert(const Prefix& prefix) {
   widest_.insert(inner, network);
 }
 
+PrefixSet PrefixSet::everything() {
+  PrefixSet all;
+  for (const bool v6 : {false, true}) all.insert({{v6, 0}, 0});
+  return all;
+}
+
+void PrefixSet::erase(const Prefix& prefix) {
+  Prefix part = prefix.network();
+  insert(part);
+  const Prefix outer = *network_with(part.address);
+  widest_.erase(outer);
+  // What remains is the other half of each network between the two.
+  for (; part.length > outer.length; part = Prefix{part.address, part.length - 1}.network()) {
+    const Number last_bit = Number{1} << (part.address.width() - part.length);
+    widest_.insert({{part.address.v6, part.address.value ^ last_bit}, part.length});
+  }
+}
+
 bool PrefixSet::contains(const Ip& ip) const {
   return network_with(ip) != nullptr;
 }

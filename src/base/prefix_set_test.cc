@@ -29,6 +29,24 @@ TEST(PrefixSet, ContainsTheAddressesOfNestedNetworksInAnyOrder) {
   }
 }
 
+TEST(PrefixSet, ErasesExactlyTheAddressesOfANetwork) {
+  const Prefix all = prefix_in("10.0.0.0/27");
+  const PrefixSet before = union_of({"10.0.0.0/28", "10.0.0.20/30", "10.0.0.31"});
+  for (Number start = 0; start < 32; ++start)
+    for (int length = 26; length <= 32; ++length) {
+      const Prefix erased{{false, all.address.value + start}, length};
+      PrefixSet after = before;
+      after.erase(erased);
+      for (Ip ip = all.address; ip.value < all.address.value + 64; ++ip.value)
+        EXPECT_EQ(after.contains(ip), before.contains(ip) && !erased.contains(ip))
+            << erased.text() << ' ' << ip.text();
+    }
+  PrefixSet set = PrefixSet::everything();
+  set.erase(prefix_in("::/0"));
+  set.erase(prefix_in("128.0.0.0/1"));
+  EXPECT_EQ(set.networks(), union_of({"0.0.0.0/1"}).networks());
+}
+
 TEST(PrefixSet, OverlapsWiderAndNarrowerNetworksOfTheSameVersion) {
   const PrefixSet set = union_of({"10.0.1.0/24", "fd00::/64"});
   for (const char* const text : {"10.0.1.0/24", "10.0.1.128/25", "10.0.1.0/23", "0.0.0.0/0", "fd00::1"})

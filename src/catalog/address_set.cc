@@ -15,15 +15,13 @@ const RowKind& address_set() {
                 .doc = "Address_Set rows, by name. An ACL match refers to a set as `$NAME`.",
                 .format = Format::set_name,
                 .example = "offices"},
-      .keys =
-          {{.field =
-                {.name = "addresses",
-                 .doc =
-                     "Address_Set.addresses: addresses and networks of one type, either IPv4, IPv6 or MAC.",
-                 .format = Format::set_address,
-                 .example = "[\"198.51.100.0/24\", \"192.0.2.7\"]"},
-            .otherwise = std::vector<std::string>(),
-            .column = "addresses"}},
+      .keys = {{.field = {.name = "addresses",
+                          .doc = "Address_Set.addresses: IP addresses and networks, or MAC addresses. If a "
+                                 "set has both IP versions, those of IPv6 are in a second row, `NAME.ip6`.",
+                          .format = Format::set_address,
+                          .example = "[\"198.51.100.0/24\", \"192.0.2.7\"]"},
+                .otherwise = std::vector<std::string>(),
+                .column = "addresses"}},
       .unique_names = true,
       .telling = {"addresses"}};
   return kKind;

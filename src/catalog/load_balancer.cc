@@ -35,9 +35,11 @@ const RowKind& load_balancer() {
             .column = "vips",
             .whole = true},
            {.field = {.name = "protocol",
-                      .doc = "Load_Balancer.protocol. Defaults to tcp.",
+                      .doc = "Load_Balancer.protocol. Defaults to tcp. With a list, each further protocol "
+                             "gets a row of its own, such as `NAME+udp`.",
                       .choices = {"tcp", "udp", "sctp"},
-                      .example = "\"tcp\""},
+                      .example = "\"tcp\"",
+                      .or_list = true},
             .column = "protocol"},
            {.field = {.name = "selection-fields",
                       .doc =

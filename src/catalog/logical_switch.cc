@@ -80,7 +80,8 @@ const RowKind& logical_switch() {
                 .doc = "Previous name in the configuration. The rows of the switch and its ports are "
                        "renamed, not recreated.",
                 .format = Format::network_name,
-                .example = "\"ls0\""},
+                .example = "\"ls0\"",
+                .own = true},
 
       .steers = Steers::never,
       .sugar = switch_shorthands(),

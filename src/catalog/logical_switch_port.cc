@@ -33,7 +33,9 @@ const RowKind& logical_switch_port() {
                 .doc =
                     "Logical_Switch_Port rows, by name. A range such as `vm[1-20]` declares several ports.",
                 .format = Format::network_name,
-                .example = "vm1"},
+                .example = "vm1",
+                .own = true,
+                .takes_ranges = true},
       .parent = logical_switch,
       .held_in = "ports",
       .on = "switch",

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <vector>
 
 #include "model/field.h"
@@ -8,6 +9,10 @@
 /// Keys that have no column. config/sugar/ expands them to other keys and rows.
 
 namespace kiln::catalog {
+
+/// The keys of a switch that need its `subnet`.
+inline constexpr std::array kKeysOfSubnets{
+    "router", "gateway", "pool", "dhcp", "dhcp-options", "dhcpv6-options", "ipv6-mode", "mtu", "dns-servers"};
 
 std::vector<RowKey> switch_shorthands();
 std::vector<RowKey> switch_port_shorthands();

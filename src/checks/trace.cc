@@ -31,7 +31,8 @@ Result<Trace> trace(const std::string& from, const std::string& to, const Servic
       const std::unique_ptr<CheckPlan> plan,
       CheckPlan::make({check_for(from, to, service, "allow"), check_for(from, to, service, "deny")},
                       testbed));
-  KILN_TRY_ASSIGN(const Probe first, single_probe(from, to, service, v6, plan->analysis().forwarding));
+  KILN_TRY_ASSIGN(const Probe first,
+                  single_probe(from, to, service, v6, plan->analysis().forwarding, plan->distinctions()));
   std::vector<Probe> probes{first};
   const auto add_probes_of = [&](std::size_t check) {
     for (Probe& probe : plan->probes_of(check))

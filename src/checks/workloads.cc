@@ -146,7 +146,8 @@ std::optional<WorkloadCheck> between_workloads(const TrafficSpec& traffic, const
   for (const std::string& source : *sources)
     for (const std::string& target : *targets) {
       if (!by_port.contains(source) || !by_port.contains(target) ||
-          by_port[source]->ip.contains(':') != by_port[target]->ip.contains(':'))
+          by_port[source]->ip.contains(':') != by_port[target]->ip.contains(':') ||
+          (traffic.icmp && !traffic.pings(by_port[source]->ip.contains(':'))))
         return std::nullopt;
       if (source != target) check.pairs.emplace_back(by_port[source], by_port[target]);
     }

@@ -16,6 +16,7 @@ kiln_layer(config RANK 5
     git/git_tree.cc
     modules/expansion.cc modules/findings.cc modules/instances.cc modules/module_files.cc modules/renames.cc
     modules/substitution.cc modules/variables.cc
+    sugar/added_rules.cc sugar/endpoints.cc sugar/outbound.cc sugar/split_rows.cc
     sugar/audit_mode.cc sugar/dns_names.cc sugar/expand.cc sugar/expand_bgp.cc sugar/expand_uplink.cc
     sugar/floating_ips.cc sugar/forwards.cc sugar/kept_addresses.cc sugar/load_balancers.cc sugar/peers.cc
     sugar/physnet_uplinks.cc sugar/port_addresses.cc sugar/range.cc sugar/rate_limits.cc
@@ -29,13 +30,13 @@ kiln_layer(config RANK 5
   DEPENDS base ovsdb pki model match catalog rows network
   LINK tomlplusplus::tomlplusplus PkgConfig::libgit2 nlohmann_json::nlohmann_json
   TEST_LINK GTest::gmock
-  TESTS advice_test.cc defaults_test.cc large_config_test.cc limits_test.cc load_test.cc merge_test.cc
+  TESTS advice_test.cc defaults_test.cc exceptions_test.cc large_config_test.cc limits_test.cc load_test.cc merge_test.cc
     partial_load_test.cc pins_file_test.cc user_text_test.cc without_networks_test.cc
     checks/check_encap_test.cc checks/logical_network_test.cc checks/suspicious_values_test.cc
     decoding/format_test.cc decoding/other_words_test.cc decoding/reference_test.cc decoding/schema_test.cc
     git/git_checkout_test.cc git/git_files_test.cc git/git_revision_test.cc git/git_squash_test.cc
     modules/modules_test.cc
-    sugar/dns_bypass_test.cc sugar/dns_names_test.cc sugar/expand_uplink_test.cc
+    sugar/dns_bypass_test.cc sugar/dns_names_test.cc sugar/endpoints_test.cc sugar/expand_uplink_test.cc
     sugar/generated_rows_test.cc sugar/range_test.cc
     sugar/shorthands_test.cc sugar/workload_defaults_test.cc
     syntax/chunks_test.cc syntax/invisible_test.cc syntax/layout_test.cc syntax/meant_test.cc

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "base/text.h"
+#include "base/toml_string.h"
 #include "config/decoding/format.h"
 #include "config/limits.h"
 #include "config/merge.h"
@@ -43,9 +44,8 @@ class Includer {
     }
     const std::vector<Value> patterns = take_include(*root);
     if (!drop_long_keys(*root, diags_)) document_.whole = false;
-    if (skips_empty_) modules_.drop_empty_instances(*root);
     std::ranges::move(fixed_sources(*root), std::back_inserter(module_sources_));
-    if (!take_instances(*root, instances_, document_.ranges, diags_)) document_.whole = false;
+    instances_.take_from(*root);
     if (!expand_ranges(*root, document_.ranges, diags_)) document_.whole = false;
     if (document_.root)
       merge(*document_.root, std::move(*root), merged_, diags_);
@@ -59,9 +59,10 @@ class Includer {
   /// Adds the instances of modules that the files declare.
   Document finish() {
     ExpandedModules modules =
-        expand_modules(std::move(instances_), modules_, skips_empty_, document_.ranges, diags_);
+        expand_modules(instances_.instances(), modules_, skips_empty_, document_.ranges, diags_);
+    for (const Value& pattern : deep_patterns_) warn_about_levels(pattern);
     if (diags_.has_errors()) modules_.read_all(module_sources_);
-    document_.whole = document_.whole && modules.is_whole;
+    document_.whole = document_.whole && instances_.is_complete() && modules.is_whole;
     if (modules.is_refused) document_.root.reset();
     if (!document_.root) return std::move(document_);
     for (Value& tree : modules.trees) merge(*document_.root, std::move(tree), merged_, diags_);
@@ -146,10 +147,37 @@ class Includer {
     if (path.find_first_of(kWildcards) == std::string::npos) return add(path, pattern.span);
     const std::vector<std::string> found = files_.match(path);
     document_.includes[normal_pattern(pattern.text)] += found.size();
+    if (pattern.text.contains("**")) deep_patterns_.push_back(pattern);
     if (found.empty())
       diags_.warning("include-nothing", pattern.span,
                      fmt::format("{} matches no file", in_backticks(pattern.text)));
     for (const std::string& file : found) add(file, pattern.span);
+  }
+
+  /// In other programs, `**` matches any number of directories. Call this when all files are read.
+  void warn_about_levels(const Value& pattern) {
+    constexpr int kMostLevels = 8;
+    const std::size_t stars = pattern.text.find("**");
+    // Only a whole component can stand for no directory at all.
+    const bool is_directory =
+        pattern.text.substr(stars).starts_with("**/") && (stars == 0 || pattern.text[stars - 1] == '/');
+    std::vector<std::string> patterns;
+    std::vector<std::string> skipped;
+    std::string levels = is_directory ? "" : "*";
+    for (int level = 0; level <= kMostLevels; ++level, levels += is_directory ? "*/" : "/*") {
+      const std::string text = std::string(pattern.text).replace(stars, is_directory ? 3 : 2, levels);
+      std::vector<std::string> found = files_.match(beside(text, pattern.span.file));
+      std::erase_if(found, [&](const std::string& file) {
+        return !file.ends_with(".toml") || (!included_.contains(file) && document_.sources.contains(file));
+      });
+      if (!found.empty()) patterns.push_back(toml_string(text));
+      std::ranges::copy_if(found, std::back_inserter(skipped),
+                           [&](const std::string& file) { return !included_.contains(file); });
+    }
+    Diag& diag =
+        diags_.warning("include-one-level", pattern.span, "`**` matches one level of directories, like `*`");
+    if (!skipped.empty()) diag.message += ", so kiln does not read " + names_in_short(skipped);
+    diag.help = patterns.empty() ? "write `*`" : "write one pattern for each level: " + join(patterns, ", ");
   }
 
   void refuse_cycle(const std::string& path, const Span& from) {
@@ -169,8 +197,9 @@ class Includer {
   Document document_;
   std::set<std::string> included_;
   MergeIndex merged_;
-  std::vector<Instance> instances_;
-  std::vector<Link> chain_;  ///< files being read, outermost first
+  InstanceTables instances_{skips_empty_ ? &modules_ : nullptr, document_.ranges, diags_};
+  std::vector<Value> deep_patterns_;  ///< with `**`
+  std::vector<Link> chain_;           ///< files being read, outermost first
 };
 
 }  // namespace

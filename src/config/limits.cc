@@ -94,6 +94,7 @@ bool check_inherited_size(const Value& root, Diags& diags) {
     for (const Entry& one : switches->value.entries) ports += entries_in(one.value, "ports");
   const std::vector<InheritedTable> tables = {
       {"defaults.port", root.find_dotted("defaults.port"), ports, "ports"},
+      {"defaults.switch", root.find_dotted("defaults.switch"), entries_in(root, "switches"), "switches"},
       {"defaults.node", root.find_dotted("defaults.node"), nodes, "nodes"},
       {"ssh", root.find("ssh"), nodes, "nodes"},
       {"bgp", root.find("bgp"), nodes, "nodes"},

@@ -17,6 +17,8 @@ inline constexpr std::size_t kLongestKey = 255;
 inline constexpr std::size_t kMostInheritedBytes = std::size_t{128} << 20U;
 /// The number of northbound rows that `bgp` and `uplink` may generate.
 inline constexpr std::size_t kMostGeneratedRows = 500'000;
+/// The number of networks that `except` may divide the endpoints of one rule into.
+inline constexpr std::size_t kMostRuleNetworks = 10'000;
 /// The number of instances of modules, and how many levels of modules may use other modules.
 inline constexpr std::size_t kMostInstances = 10'000;
 inline constexpr int kDeepestModule = 16;

@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <type_traits>
 
 #include "base/text.h"
 #include "config/decoding/file.h"
 #include "config/decoding/format.h"
+#include "config/sugar/range.h"
 
 namespace kiln::config {
 namespace {
@@ -44,7 +46,9 @@ struct SharedTableFinder {
     found.inner.push_back(std::move(finder.found));
   }
   template <typename Spec>
-  void array(const Field& /*field*/, std::vector<Spec>& /*specs*/) {}
+  void array(const Field& field, std::vector<Spec>& /*specs*/) {
+    if (field.is_appended) found.inner.push_back({std::string(field.name), false, {}, true});
+  }
   template <typename Spec>
   void defaults(const Field& field, Spec& spec) {
     found.merges_all_keys = true;
@@ -54,44 +58,115 @@ struct SharedTableFinder {
 
 void merge_table(Value& into, Value&& from, Path& path, MergeIndex& index, Diags& diags);
 
-void merge_entry(Entry& into, Entry&& from, Path& path, MergeIndex& index, Diags& diags) {
+/// Tables are overridden key by key, and any other value as a whole.
+void override_keys(Value& table, Value&& own) {
+  std::map<std::string, std::size_t> positions;
+  for (const Entry& entry : table.entries) positions.emplace(entry.key, positions.size());
+  for (Entry& entry : own.entries) {
+    const auto known = positions.find(entry.key);
+    Entry& old = known == positions.end() ? table.entries.emplace_back() : table.entries[known->second];
+    if (known != positions.end() && old.value.is(Value::Type::table) && entry.value.is(Value::Type::table)) {
+      old.key_span = entry.key_span;
+      override_keys(old.value, std::move(entry.value));
+    } else {
+      old = std::move(entry);
+    }
+    old.value.origin = Value::Origin::both;
+  }
+}
+
+void report_duplicate(const Entry& first, const Entry& second, const Path& path, const SharedTable* shared,
+                      Diags& diags) {
+  const bool tables = first.value.is(Value::Type::table) && second.value.is(Value::Type::table);
+  const std::string what = tables ? '[' + join(path, ".") + ']' : in_backticks(join(path, "."));
+  const bool is_in_one_file = second.place().file == first.place().file;
+  Diag& diag = diags.error("duplicate-definition", second.place(),
+                           what + (is_in_one_file ? " is defined twice" : " is defined in two files"));
+  // Two tables of one member conflict with each other, not with their range.
+  const auto own = std::ranges::find(first.value.entries, Value::Origin::both,
+                                     [](const Entry& entry) { return entry.value.origin; });
+  const bool are_members = own != first.value.entries.end() && second.value.origin == Value::Origin::own;
+  diag.notes.push_back({.text = "first defined here", .span = are_members ? own->key_span : first.place()});
+  const bool has_rules = shared != nullptr && !shared->inner.empty() && shared->inner.front().is_array;
+  if (is_in_one_file && second.place().file.instance() != first.place().file.instance())
+    diag.help = "give each instance its own name for it, such as with `${name}`";
+  else if (first.value.origin != Value::Origin::own && second.value.origin != Value::Origin::own)
+    diag.help = "ranges cannot overlap; to change one member of a range, give it a table of its own";
+  else if (are_members)
+    diag.help = "give a member of a range only one table of its own";
+  else if (!has_rules && first.place().file.instance().empty() != second.place().file.instance().empty())
+    diag.help =
+        "only a member of a range can be overridden; to change this for one instance, make it a variable of "
+        "the module";
+  if (has_rules)
+    diag.help += fmt::format("{}to add a rule to it, write only [[{}.{}]], without this table",
+                             diag.help.empty() ? "" : "; ", join(path, "."), shared->inner.front().key);
+}
+
+/// Returns true if the entry belongs at the position of `from`.
+bool merge_entry(Entry& into, Entry&& from, Path& path, MergeIndex& index, Diags& diags) {
+  using Origin = Value::Origin;
   const bool tables = into.value.is(Value::Type::table) && from.value.is(Value::Type::table);
-  const SharedTable* shared = tables ? find_shared_table(path) : nullptr;
-  if (shared && (shared->merges_all_keys || shared->is_extended_by(from.value)))
-    return merge_table(into.value, std::move(from.value), path, index, diags);
-  if (shared && shared->is_extended_by(into.value)) {
+  const SharedTable* shared = find_shared_table(path);
+  if (shared && shared->is_array && into.value.is(Value::Type::array) && from.value.is(Value::Type::array)) {
+    std::ranges::move(from.value.items, std::back_inserter(into.value.items));
+    return false;
+  }
+  const auto extends = [&](const Entry& entry) {
+    return tables && shared && shared->is_extended_by(entry.value);
+  };
+  if (tables &&
+      std::minmax({into.value.origin, from.value.origin}) == std::pair(Origin::own, Origin::range)) {
+    const bool is_range_later = from.value.origin == Origin::range;
+    if (is_range_later) std::swap(into, from);
+    const bool is_extension = extends(from);
+    // In a table that only adds entries, braces have always been text.
+    if (!is_extension) {
+      into.value.origin = Origin::both;
+      fill_placeholders(from, into.value.member_number, diags);
+    }
+    override_keys(into.value, std::move(from.value));
+    return is_range_later && !is_extension;
+  }
+  const bool is_added = (tables && shared && shared->merges_all_keys) || extends(from);
+  if (!is_added && !extends(into)) {
+    report_duplicate(into, from, path, shared, diags);
+    return false;
+  }
+  if (!is_added) {
     // Messages about the object point to its definition.
     into.key_span = from.key_span;
     into.value.span = from.value.span;
     into.value.in_braces = from.value.in_braces;
-    return merge_table(into.value, std::move(from.value), path, index, diags);
+    into.value.origin = from.value.origin;
+    into.value.member_number = from.value.member_number;
+    for (Entry& added : into.value.entries)
+      if (const Entry* own = from.value.find(added.key); own && own->value.is(Value::Type::array))
+        added.value.span = own->value.span;
   }
-  const bool arrays = into.value.is(Value::Type::array) && from.value.is(Value::Type::array);
-  if (arrays && path == Path{"checks"}) {
-    for (Value& item : from.value.items) into.value.items.push_back(std::move(item));
-    return;
-  }
-  const std::string what = tables ? '[' + join(path, ".") + ']' : in_backticks(join(path, "."));
-  const bool is_in_one_file = from.place().file == into.place().file;
-  Diag& diag = diags.error("duplicate-definition", from.place(),
-                           what + (is_in_one_file ? " is defined twice" : " is defined in two files"));
-  diag.notes.push_back({.text = "first defined here", .span = into.place()});
-  if (is_in_one_file && from.place().file.instance() != into.place().file.instance())
-    diag.help = "give each instance its own name for it, such as with `${name}`";
+  merge_table(into.value, std::move(from.value), path, index, diags);
+  return false;
 }
 
 void merge_table(Value& into, Value&& from, Path& path, MergeIndex& index, Diags& diags) {
   std::map<std::string, std::size_t>& known = index[path];
   for (std::size_t i = known.size(); i < into.entries.size(); ++i) known.emplace(into.entries[i].key, i);
   for (Entry& entry : from.entries) {
-    const auto found = known.find(entry.key);
-    if (found == known.end()) {
+    const auto [found, is_new] = known.try_emplace(entry.key, into.entries.size());
+    if (is_new) {
       into.entries.push_back(std::move(entry));
       continue;
     }
+    const std::size_t at = found->second;
     path.push_back(entry.key);
-    merge_entry(into.entries[found->second], std::move(entry), path, index, diags);
+    const bool moves = merge_entry(into.entries[at], std::move(entry), path, index, diags);
     path.pop_back();
+    // The order of nodes decides their services, so an exception must not change it.
+    if (!moves || path.size() > 1) continue;
+    const auto moved = into.entries.begin() + static_cast<std::ptrdiff_t>(at);
+    std::rotate(moved, moved + 1, into.entries.end());
+    for (auto& [key, position] : known) position -= position > at ? 1 : 0;
+    found->second = into.entries.size() - 1;
   }
 }
 
@@ -104,8 +179,12 @@ const SharedTable* SharedTable::find(std::string_view name) const {
 }
 
 bool SharedTable::is_extended_by(const Value& table) const {
-  return !table.entries.empty() &&
-         std::ranges::all_of(table.entries, [&](const Entry& entry) { return find(entry.key) != nullptr; });
+  if (table.entries.empty()) return false;
+  const bool has_header = !starts_together(table.span, table.entries.front().value.span);
+  return std::ranges::all_of(table.entries, [&](const Entry& entry) {
+    const SharedTable* const added = find(entry.key);
+    return added != nullptr && (!added->is_array || (!has_header && entry.value.is(Value::Type::array)));
+  });
 }
 
 const SharedTable* find_shared_table(const Path& path) {
@@ -122,20 +201,12 @@ const SharedTable* find_shared_table(const Path& path) {
 }
 
 void merge_equal_keys(Value& table, const Path& path, Diags& diags) {
-  std::map<std::string, std::size_t> positions;
-  std::vector<Entry> merged;
-  merged.reserve(table.entries.size());
+  Value all;
+  all.entries.swap(table.entries);
+  table.entries.reserve(all.entries.size());
+  Path inner = path;
   MergeIndex index;
-  for (Entry& entry : table.entries) {
-    if (const auto [first, is_new] = positions.emplace(entry.key, merged.size()); is_new) {
-      merged.push_back(std::move(entry));
-    } else {
-      Path inner = path;
-      inner.push_back(entry.key);
-      merge_entry(merged[first->second], std::move(entry), inner, index, diags);
-    }
-  }
-  table.entries = std::move(merged);
+  merge_table(table, std::move(all), inner, index, diags);
 }
 
 void merge(Value& into, Value&& from, MergeIndex& index, Diags& diags) {

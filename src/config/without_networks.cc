@@ -132,7 +132,7 @@ std::optional<std::string> without_networks(std::string_view text) {
 
 std::string blank_networks(std::string_view text) {
   std::set<std::string_view> tables = network_tables();
-  tables.insert({"global", "defaults.port"});
+  tables.insert({"global", "defaults.port", "defaults.switch"});
   return replace_lines(text, tables, "\n");
 }
 
@@ -140,7 +140,7 @@ void drop_networks(Value& root) {
   drop_keys(root, network_tables());
   drop_keys(root, {"global"});
   for (Entry& entry : root.entries) {
-    if (entry.key == "defaults") drop_keys(entry.value, {"port"});
+    if (entry.key == "defaults") drop_keys(entry.value, {"port", "switch"});
     if (entry.key == "provider") drop_keys(entry.value, {"shared-networks", "external-networks"});
   }
 }

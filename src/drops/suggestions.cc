@@ -18,6 +18,7 @@
 #include "base/ip.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "config/sugar/endpoints.h"
 #include "config/sugar/wiring.h"
 #include "model/traffic.h"
 #include "network/model.h"
@@ -129,19 +130,15 @@ class PeerNames {
   /// A port is named only if a rule with its name would admit the address.
   void add(const Endpoint& peer, const Ip& ip, Peers& peers) {
     const bool is_named = !peer.port.starts_with('$') && !peer.port.starts_with('@') &&
-                          Selector::parse(peer.port).kind == Selector::Kind::port && includes(peer.port, ip);
+                          Selector::parse(peer.port).kind == Selector::Kind::port &&
+                          networks_.of(peer.port).contains(ip);
     if (is_named)
       peers.ports.insert(peer.port);
     else
       peers.addresses.insert(ip);
   }
 
-  /// True if a value of `from` or `to` stands for the address.
-  bool includes(const std::string& peer, const Ip& ip) {
-    auto found = networks_.find(peer);
-    if (found == networks_.end()) found = networks_.emplace(peer, networks_of(peer)).first;
-    return std::ranges::any_of(found->second, [&](const Prefix& network) { return network.contains(ip); });
-  }
+  bool is_peer_of(const SecurityRule& rule, const Ip& ip) { return networks_.is_peer_of(rule, ip); }
 
   /// The values for `from` or `to`. A group is used only if all its ports are peers.
   std::vector<std::string> texts(const Peers& peers, std::vector<std::string>& wider) {
@@ -202,38 +199,12 @@ class PeerNames {
     return whole;
   }
 
-  std::vector<Prefix> networks_of(const std::string& peer) const {
-    const Selector selector = Selector::parse(peer);
-    if (selector.kind == Selector::Kind::everything) return {{{false, 0}, 0}, {{true, 0}, 0}};
-    if (const std::optional<Prefix> network = Prefix::parse(peer)) return {*network};
-    std::vector<Prefix> networks;
-    std::vector<std::string> ports{peer};
-    if (const RowSpec* set =
-            peer.starts_with('$') ? desired_.find(catalog::address_set(), peer.substr(1)) : nullptr)
-      for (const std::string& entry : network::address_entries(*set))
-        if (const std::optional<Prefix> network = Prefix::parse(entry)) networks.push_back(*network);
-    if (selector.kind == Selector::Kind::group)
-      if (const RowSpec* group = desired_.find(catalog::port_group(), config::port_group_name(selector.name)))
-        ports = group->texts("ports");
-    if (selector.kind == Selector::Kind::whole_switch)
-      if (const RowSpec* on = desired_.find(catalog::logical_switch(), selector.name)) {
-        std::ranges::copy(config::subnets_of(model_, *on), std::back_inserter(networks));
-        if (!networks.empty()) return networks;
-        for (const RowSpec* port : desired_.rows_in(*on, catalog::logical_switch_port()))
-          ports.push_back(port->key());
-      }
-    for (const std::string& key : ports)
-      if (const RowSpec* port = desired_.find(catalog::logical_switch_port(), key))
-        for (const Ip& ip : network::ips_of(*port)) networks.push_back(Prefix::of(ip));
-    return networks;
-  }
-
   const Desired& desired_;
   network::Model model_;
   std::set<Prefix> subnets_;                                ///< of the configured switches
   std::map<std::string, std::set<std::string>> members_;    ///< by group
   std::map<std::string, std::vector<std::string>> groups_;  ///< by port
-  std::map<std::string, std::vector<Prefix>> networks_;     ///< by peer, filled on first use
+  config::EndpointNetworks networks_{desired_, model_};
 };
 
 /// Turns the flows of one group into rules.
@@ -295,10 +266,13 @@ class RuleWriter {
 
   bool is_admitted(const LoggedPacket& packet, const Service& service) {
     const auto admits = [&](const SecurityRule& rule) {
-      return admits_service(rule, service) &&
-             (rule.peers.empty() || std::ranges::any_of(rule.peers, [&](const std::string& peer) {
-                return names_.includes(peer, *packet.peer().ip);
-              }));
+      const Ip& peer = *packet.peer().ip;
+      const auto is_logged_type = [&](const IcmpType& type) {
+        return (peer.v6 ? type.v6 : type.v4) == packet.icmp_type.value_or(-1);
+      };
+      return admits_service(rule, service) && names_.is_peer_of(rule, peer) &&
+             (service.first != "icmp" || rule.icmp_types.empty() ||
+              std::ranges::any_of(rule.icmp_types, is_logged_type));
     };
     if (packet.is_ingress) return std::ranges::any_of(group_.ingress, admits);
     return !group_.filters_egress() || std::ranges::any_of(group_.egress, admits);

@@ -47,10 +47,12 @@ void describe(Visitor& visit, CheckSpec& check) {
   visit({.name = "from",
          .doc =
              "Endpoints that start the connection: a port (`db/db1`), the ports of a switch (`db/*`), a port "
-             "group (`@web`), a workload, an IP address or network, or `*` for every port and the outside.",
+             "group (`@web`), a workload, an IP address or network, an address set (`$offices`), `outside`, "
+             "or `*` for every port and the outside.",
          .minimum = 1,
          .example = "\"@web\"",
-         .takes_ranges = true},
+         .takes_ranges = true,
+         .may_name_none = true},
         CommaList{traffic.from});
   visit(
       {.name = "to",
@@ -60,7 +62,8 @@ void describe(Visitor& visit, CheckSpec& check) {
               "`floating-ip/ADDRESS`, the check fails if that no longer exists.",
        .minimum = 1,
        .example = "\"db/db1\"",
-       .takes_ranges = true},
+       .takes_ranges = true,
+       .may_name_none = true},
       CommaList{traffic.to});
   visit({.name = "except",
          .doc = "Endpoints to leave out of `*`. Without `*`, each is left out of `from` if it is there, and "
@@ -71,8 +74,11 @@ void describe(Visitor& visit, CheckSpec& check) {
   visit({.name = "tcp", .doc = "TCP destination ports to check.", .example = "[80, \"8000-8100\"]"},
         traffic.tcp);
   visit({.name = "udp", .doc = "UDP destination ports to check.", .example = "53"}, traffic.udp);
-  visit({.name = "icmp", .doc = "If true, checks an ICMP or ICMPv6 echo request.", .example = "true"},
-        traffic.icmp);
+  visit({.name = "icmp",
+         .doc = "With true or `echo-request`, checks an ICMP or ICMPv6 echo request. 8 checks only IPv4, and "
+                "128 only IPv6.",
+         .example = "true"},
+        IcmpTypes{traffic.icmp, traffic.icmp_types});
   visit({.name = "size",
          .doc = "Size of the IP packets. Each must arrive, or its sender must be told the MTU of the path.",
          .minimum = 100,

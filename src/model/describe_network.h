@@ -64,6 +64,13 @@ void describe(Visitor& visit, UplinkSpec& uplink) {
          .example = "[\"2001:db8:1::/64\"]",
          .or_one = true},
         uplink.inbound);
+  visit({.name = "outbound",
+         .doc = "With `physnet`: networks of the router's ports that reach the outside without NAT. Only the "
+                "replies to their connections come in.",
+         .format = Format::ip_or_network,
+         .example = "[\"2001:db8:2::/64\"]",
+         .or_one = true},
+        uplink.outbound);
   visit({.name = "mtu",
          .doc =
              "Largest packet that passes the uplink. The sender of a larger one gets an ICMP error. Defaults "
@@ -92,11 +99,22 @@ void describe(Visitor& visit, UplinkSpec& uplink) {
 
 template <typename Visitor>
 void describe_services(Visitor& visit, SecurityRule& rule) {
+  visit({.name = "except",
+         .doc = "Endpoints that this rule leaves out, written like its other endpoints. Another rule can "
+                "still allow them.",
+         .example = "\"web/web1\"",
+         .or_one = true,
+         .takes_ranges = true},
+        rule.except);
   visit({.name = "tcp", .doc = "TCP destination ports to allow.", .example = "[80, \"8000-8100\"]"},
         rule.tcp);
   visit({.name = "udp", .doc = "UDP destination ports to allow.", .example = "53"}, rule.udp);
   visit({.name = "sctp", .doc = "SCTP destination ports to allow.", .example = "3868"}, rule.sctp);
-  visit({.name = "icmp", .doc = "If true, allows ICMP and ICMPv6.", .example = "true"}, rule.icmp);
+  visit({.name = "icmp",
+         .doc = "If true, allows ICMP and ICMPv6. A name allows that type of both. A number below 128 is a "
+                "type of ICMP, and any other a type of ICMPv6.",
+         .example = "true"},
+        IcmpTypes{rule.icmp, rule.icmp_types});
   visit({.name = "protocol",
          .doc = "Number of an IP protocol other than `tcp`, `udp`, `sctp` and `icmp`, which have their own "
                 "keys. A rule that names no protocol allows all.",
@@ -112,11 +130,13 @@ template <typename Visitor>
 void describe(Visitor& visit, IngressRule& rule) {
   visit({.name = "from",
          .doc = "Sources: a group (`@web`), an address set (`$offices`), a port (`web/web1`), the subnets of "
-                "a switch (`web/*`), an IP address or a network. Defaults to `*`, which is every address.",
+                "a switch (`web/*`), a workload, an IP address, a network or `outside`. Defaults to `*`, "
+                "which is every address.",
          .minimum = 1,
          .example = "\"@web\"",
          .or_one = true,
-         .takes_ranges = true},
+         .takes_ranges = true,
+         .may_name_none = true},
         rule.peers);
   describe_services(visit, rule);
 }
@@ -129,18 +149,21 @@ void describe(Visitor& visit, EgressRule& rule) {
          .minimum = 1,
          .example = "\"@db\"",
          .or_one = true,
-         .takes_ranges = true},
+         .takes_ranges = true,
+         .may_name_none = true},
         rule.peers);
   describe_services(visit, rule);
 }
 
 template <typename Visitor>
 void describe(Visitor& visit, SecurityGroupSpec& group) {
-  visit.array(
-      {.name = "ingress", .doc = "Connections that the group's ports may receive. All others are denied."},
-      group.ingress);
+  visit.array({.name = "ingress",
+               .doc = "Connections that the group's ports may receive. All others are denied.",
+               .is_appended = true},
+              group.ingress);
   visit.array({.name = "egress",
-               .doc = "Connections that the group's ports may start. Without this key, all are allowed."},
+               .doc = "Connections that the group's ports may start. Without this key, all are allowed.",
+               .is_appended = true},
               group.egress);
   visit(
       {.name = "allow-dns",

@@ -66,8 +66,11 @@ struct Field {
   bool repeats = false;       ///< a list may have a text twice
   bool own = false;           ///< no two can share it: it is no key of [defaults]
   bool or_one = false;        ///< of a list: one string stands for a list with that element
-  bool takes_ranges = false;  ///< of a list: `a/vm[1-3]` stands for three elements
-  std::vector<Field> keys{};  ///< of a table of texts: those that OVN does not take in every form
+  bool takes_ranges = false;  ///< of a list: `a/vm[1-3]` stands for three elements; likewise of a map's names
+  bool may_name_none = false;  ///< of a list with a `minimum`: its ranges may all be empty
+  bool or_list = false;        ///< of a text: a list of `choices` is held as one text, with commas
+  bool is_appended = false;    ///< of an array of tables: any file can add to it
+  std::vector<Field> keys{};   ///< of a table of texts: those that OVN does not take in every form
   std::vector<std::string_view> other_keys{};  ///< the rest of those that OVN has, so that a slip is told
   bool of_numbers = false;  ///< of a table: its values are integers, held as decimal text; it has only `keys`
 

@@ -146,6 +146,7 @@ struct UplinkSpec {
   std::vector<std::string> gateways;  ///< the next hops of the default routes
   std::vector<std::string> nodes;     ///< the gateway chassis, by falling priority
   std::vector<std::string> inbound;   ///< networks that the outside may reach without NAT
+  std::vector<std::string> outbound;  ///< networks without NAT, which only replies may reach
   std::optional<int> mtu;             ///< 0: no limit; unset: the least MTU of the router's networks
   bool announce = true;
   bool source_check = true;

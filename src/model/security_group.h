@@ -13,12 +13,14 @@ namespace kiln {
 
 /// Allows traffic. Without a protocol it allows all of IP.
 struct SecurityRule {
-  std::vector<std::string> peers;  ///< the sources of ingress, or the destinations of egress; empty: all
+  std::vector<std::string> peers;   ///< the sources of ingress, or the destinations of egress; empty: all
+  std::vector<std::string> except;  ///< left out of `peers`
   std::vector<PortRange> tcp;
   std::vector<PortRange> udp;
   std::vector<PortRange> sctp;
   bool icmp = false;
-  std::optional<int> protocol;  ///< an IP protocol number
+  std::vector<IcmpType> icmp_types;  ///< empty: all
+  std::optional<int> protocol;       ///< an IP protocol number
   bool log = false;
   int order = 0;
   Places places;

@@ -1,17 +1,50 @@
 #include "model/traffic.h"
 
+#include <algorithm>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "base/address.h"
+#include "base/number.h"
 #include "base/text.h"
 
 namespace kiln {
 
 std::string PortRange::text() const {
   return std::to_string(first) + (first == last ? "" : '-' + std::to_string(last));
+}
+
+const std::vector<IcmpType>& IcmpType::named() {
+  static const std::vector<IcmpType> kTypes{{"echo-request", 8, 128},          {"echo-reply", 0, 129},
+                                            {"destination-unreachable", 3, 1}, {"packet-too-big", {}, 2},
+                                            {"time-exceeded", 11, 3},          {"parameter-problem", 12, 4},
+                                            {"timestamp-request", 13, {}},     {"timestamp-reply", 14, {}}};
+  return kTypes;
+}
+
+std::optional<IcmpType> IcmpType::parse(std::string_view text) {
+  constexpr int kFirstOfV6 = 128;
+  constexpr int kLast = 255;
+  if (const auto found = std::ranges::find(named(), text, &IcmpType::text); found != named().end())
+    return *found;
+  const std::optional<int> number = number_in<int>(text);
+  if (!number || *number < 0 || *number > kLast) return std::nullopt;
+  IcmpType type{std::to_string(*number), {}, {}};
+  (*number < kFirstOfV6 ? type.v4 : type.v6) = number;
+  return type;
+}
+
+bool IcmpType::is_echo_request() const {
+  return v4 == named().front().v4 || v6 == named().front().v6;
+}
+
+std::string icmp_text(const std::vector<IcmpType>& types, char separator) {
+  std::string text = "icmp";
+  for (const IcmpType& type : types) text += std::exchange(separator, ',') + type.text;
+  return text;
 }
 
 Selector Selector::parse(std::string_view text) {
@@ -41,6 +74,11 @@ bool Selector::has_host_bits() const {
   return network && network->network() != network->address;
 }
 
+bool TrafficSpec::pings(bool v6) const {
+  const auto is_of_version = [&](const IcmpType& type) { return (v6 ? type.v6 : type.v4).has_value(); };
+  return icmp && (icmp_types.empty() || std::ranges::any_of(icmp_types, is_of_version));
+}
+
 std::string TrafficSpec::services() const {
   std::vector<std::string> all;
   for (const auto& [protocol, ranges] : {std::pair("tcp/", &tcp), std::pair("udp/", &udp)}) {
@@ -48,7 +86,7 @@ std::string TrafficSpec::services() const {
     for (const PortRange& range : *ranges) ports.push_back(range.text());
     if (!ports.empty()) all.push_back(protocol + join(ports, ","));
   }
-  if (icmp) all.emplace_back("icmp");
+  if (icmp) all.push_back(icmp_text(icmp_types, '/'));
   return join(all, " and ");
 }
 

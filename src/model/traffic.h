@@ -21,6 +21,33 @@ struct PortRange {
   auto operator<=>(const PortRange&) const = default;
 };
 
+/// An ICMP type, as `icmp` of a rule or a check names it.
+struct IcmpType {
+  std::string text;  ///< a name, or a number
+  std::optional<int> v4;
+  std::optional<int> v6;
+
+  /// A number below 128 is a type of ICMP, and any other a type of ICMPv6.
+  static std::optional<IcmpType> parse(std::string_view text);
+  static const std::vector<IcmpType>& named();
+  bool is_echo_request() const;
+};
+
+/// `icmp` for the visitors of model/describe.h: a boolean, or types.
+struct IcmpTypes {
+  bool& on;
+  std::vector<IcmpType>& types;
+};
+
+/// "icmp" without types, or else such as "icmp/echo-request,3".
+std::string icmp_text(const std::vector<IcmpType>& types, char separator);
+
+/// The endpoint that stands for the addresses beyond the logical networks.
+inline constexpr std::string_view kOutsideEndpoint = "outside";
+
+/// Joins the name of a load balancer with several protocols and one of them, in the name of a further row.
+inline constexpr char kProtocolSeparator = '+';
+
 /// The syntax of an endpoint.
 struct Selector {
   enum class Kind {
@@ -30,7 +57,7 @@ struct Selector {
     port,          ///< `db/db1`
     address,       ///< `10.0.1.11`
     network,       ///< `198.51.100.0/24`
-    workload,      ///< `vm1`
+    workload,      ///< `vm1`; also `outside` and `$offices`, which a port may have as its name
   };
   Kind kind = Kind::workload;
   std::string name;  ///< without `@` and `/*`; an address is in its normal form
@@ -57,7 +84,9 @@ struct TrafficSpec {
   bool dhcp = false;
   std::vector<std::string> resolve = {};  ///< DNS names
   std::optional<int> size = {};           ///< of the IP packets, in bytes
+  std::vector<IcmpType> icmp_types = {};  ///< echo requests; empty for both IP versions
 
+  bool pings(bool v6) const;
   bool expects_allow() const { return expect == "allow"; }
   bool has_connections() const { return !tcp.empty() || !udp.empty() || icmp; }
   /// "tcp/80,443 and icmp".

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "checks/probes/outside_hosts.h"
+#include "config/sugar/endpoints.h"
 
 namespace kiln::checks {
 namespace {
@@ -33,6 +34,27 @@ std::vector<End> ends_of(const Port& port, const Ip& ip) {
   for (const std::string& label : port.parents.empty() ? std::vector{port.label} : port.parents)
     ends.push_back({label, ip});
   return ends;
+}
+
+/// True for the row of a further protocol of a load balancer.
+bool is_further_row(const network::Row& row, const std::string& balancer) {
+  return row.marked_key() == balancer + kProtocolSeparator + row.text("protocol");
+}
+
+/// The addresses that an address, a network or an address set names.
+PrefixSet networks_in(const Selector& selector, const Network& network) {
+  if (selector.kind == Selector::Kind::workload)
+    return config::networks_in(config::find_sets(network.desired(), selector.name));
+  PrefixSet networks;
+  if (const std::optional<Prefix> prefix = prefix_in(selector)) networks.insert(*prefix);
+  return networks;
+}
+
+/// A port or a workload with that name takes precedence.
+bool is_outside(const Selector& selector, const Network& network) {
+  return selector.kind == Selector::Kind::workload && selector.name == kOutsideEndpoint &&
+         std::ranges::none_of(network.ports(),
+                              [&](const auto& port) { return selects(selector, network, port.second); });
 }
 
 }  // namespace
@@ -70,10 +92,11 @@ std::vector<const Translation*> translations_named_by(const Selector& selector, 
     return found;
   for (const Translation& translation : network.translations()) {
     const network::Row& row = *translation.row;
-    if (translation.is_nat() ? translation.outer.ip == floating
-                             : !balancer.empty() && (row.marked_key().empty()
-                                                         ? row.name() == balancer || row.alias() == balancer
-                                                         : row.marked_key() == balancer))
+    if (translation.is_nat()
+            ? translation.outer.ip == floating
+            : !balancer.empty() &&
+                  (row.marked_key().empty() ? row.name() == balancer || row.alias() == balancer
+                                            : row.marked_key() == balancer || is_further_row(row, balancer)))
       found.push_back(&translation);
   }
   return found;
@@ -84,7 +107,8 @@ std::string no_port_has(const Ip& ip) {
 }
 
 bool Side::remove(const Selector& selector, const Network& network) {
-  const std::optional<Prefix> prefix = prefix_in(selector);
+  const PrefixSet networks = networks_in(selector, network);
+  const bool takes_outside = is_outside(selector, network);
   std::set<End> named;
   // An address stays while another load balancer has a VIP on it.
   const std::vector<const Translation*> own = translations_named_by(selector, network);
@@ -104,17 +128,19 @@ bool Side::remove(const Selector& selector, const Network& network) {
   // The address of a port stands for its host, whose other addresses follow from that one.
   std::set<std::string> hosts;
   for (const End& end : ends)
-    if (!end.port.empty() && prefix &&
+    if (!end.port.empty() && !networks.empty() &&
         std::ranges::all_of(network.ports().at(end.port).addresses,
-                            [&](const HostAddress& one) { return prefix->contains(one.ip); }))
+                            [&](const HostAddress& one) { return networks.contains(one.ip); }))
       hosts.insert(end.port);
   const auto is_named = [&](const End& end) {
     return named.contains({end.port, end.ip}) || (end.translator && translators.contains(*end.translator)) ||
-           (prefix && prefix->contains(end.ip)) || (end.ip.is_link_local() && hosts.contains(end.port)) ||
+           networks.contains(end.ip) || (takes_outside && end.is_outside) ||
+           (end.ip.is_link_local() && hosts.contains(end.port)) ||
            (!end.port.empty() && selects(selector, network, network.ports().at(end.port)));
   };
   return std::erase_if(ends, is_named) +
-             std::erase_if(overlapping, [&](const Ip& ip) { return prefix && prefix->contains(ip); }) >
+             std::erase_if(overlapping,
+                           [&](const Ip& ip) { return takes_outside || networks.contains(ip); }) >
          0;
 }
 
@@ -141,9 +167,9 @@ void Endpoints::add_address(const Ip& ip, bool is_source, Side& side) const {
     side.ends.insert(End::outside(ip));
 }
 
-bool Endpoints::add_ports(const Selector& selector, Side& side) const {
-  const std::optional<Prefix> prefix = prefix_in(selector);
-  const bool is_by_name = selector.kind == Selector::Kind::port || selector.kind == Selector::Kind::workload;
+bool Endpoints::add_ports(const Selector& selector, const PrefixSet& networks, Side& side) const {
+  const bool is_by_name = networks.empty() && (selector.kind == Selector::Kind::port ||
+                                               selector.kind == Selector::Kind::workload);
   bool found = false;
   for (const Port* const candidate : ports_to_search(selector, network_)) {
     const Port& port = *candidate;
@@ -155,10 +181,10 @@ bool Endpoints::add_ports(const Selector& selector, Side& side) const {
     found = found || is_named;
     std::vector<Ip> ips;
     for (const HostAddress& address : port.addresses) ips.push_back(address.ip);
-    if (is_denial_ && distinctions_ != nullptr && port.parents.empty() && (is_named || prefix))
+    if (is_denial_ && distinctions_ != nullptr && port.parents.empty() && (is_named || !networks.empty()))
       std::ranges::copy(distinctions_->further_addresses(port, network_), std::back_inserter(ips));
     for (const Ip& ip : ips)
-      for (End& end : is_named || (prefix && prefix->contains(ip)) ? ends_of(port, ip) : std::vector<End>()) {
+      for (End& end : is_named || networks.contains(ip) ? ends_of(port, ip) : std::vector<End>()) {
         side.ends.insert(std::move(end));
         found = true;
       }
@@ -166,28 +192,28 @@ bool Endpoints::add_ports(const Selector& selector, Side& side) const {
   return found;
 }
 
-bool Endpoints::add_translations(const Selector& selector, Side& side) const {
+bool Endpoints::add_translations(const Selector& selector, const PrefixSet& networks, Side& side) const {
   const std::vector<const Translation*> named = translations_named_by(selector, network_);
   for (const Translation* const translation : named)
     side.ends.insert({"", translation->outer.ip, false, translation->row->uuid});
-  const std::optional<Prefix> prefix = prefix_in(selector);
   bool found = !named.empty();
   for (const Translation& translation : network_.translations())
-    if (prefix && prefix->contains(translation.outer.ip)) {
+    if (networks.contains(translation.outer.ip)) {
       side.ends.insert({"", translation.outer.ip});
       found = true;
     }
   return found;
 }
 
-bool Endpoints::add_outside(const Selector& selector, Side& side) const {
-  const std::optional<Prefix> prefix = prefix_in(selector);
+bool Endpoints::add_outside(const Selector& selector, const PrefixSet& networks, Side& side) const {
+  const bool is_named = !networks.empty() || is_outside(selector, network_);
+  side.has_any_family = side.has_any_family || (is_named && selector.kind == Selector::Kind::workload);
   if (distinctions_ == nullptr ||
-      !(prefix || (selector.kind == Selector::Kind::everything && network_.has_outside())))
+      !(is_named || (selector.kind == Selector::Kind::everything && network_.has_outside())))
     return false;
   std::vector<Ip> ips = distinctions_->outside_addresses();
   if (is_denial_) ips.push_back(kOutsideLinkLocal);
-  const auto is_left_out = [&](const Ip& ip) { return prefix && !prefix->contains(ip); };
+  const auto is_left_out = [&](const Ip& ip) { return !networks.empty() && !networks.contains(ip); };
   std::erase_if(ips, is_left_out);
   for (const Ip& ip : ips) side.ends.insert(End::outside(ip));
   if (is_denial_ && network_.has_outside())
@@ -207,13 +233,15 @@ Side Endpoints::resolve(const std::vector<std::string>& texts, bool is_source) c
       add_address(*ip, is_source, side);
       continue;
     }
-    const bool has_ports = add_ports(selector, side);
-    const bool has_translations = !is_source && add_translations(selector, side);
-    if (add_outside(selector, side) || has_ports || has_translations) continue;
+    const PrefixSet networks = networks_in(selector, network_);
+    const bool has_ports = add_ports(selector, networks, side);
+    const bool has_translations = !is_source && add_translations(selector, networks, side);
+    if (add_outside(selector, networks, side) || has_ports || has_translations) continue;
     const bool is_translation = !selector.load_balancer().empty() || !selector.floating_ip().empty();
     side.problems.push_back('`' + text +
                             (is_translation ? "` is missing from the rows, or has no VIP for TCP or UDP"
-                                            : "` names no port that a host can be attached to"));
+                             : text.starts_with('$') ? "` has no address that a host can have"
+                                                     : "` names no port that a host can be attached to"));
   }
   return side;
 }

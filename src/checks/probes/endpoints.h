@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/prefix_set.h"
 #include "checks/paths/network.h"
 #include "checks/probes/classes.h"
 #include "checks/probes/probe.h"
@@ -22,6 +23,7 @@ struct Side {
   std::set<std::string> without_address;  ///< ports
   std::vector<std::string> problems;
   bool has_wildcard = false;
+  bool has_any_family = false;  ///< It has `outside` or an address set, of which one IP version suffices.
 
   /// Returns false if the selector names none of the ends.
   bool remove(const Selector& selector, const Network& network);
@@ -38,9 +40,9 @@ class Endpoints {
 
  private:
   void add_address(const Ip& ip, bool is_source, Side& side) const;
-  bool add_ports(const Selector& selector, Side& side) const;
-  bool add_translations(const Selector& selector, Side& side) const;
-  bool add_outside(const Selector& selector, Side& side) const;
+  bool add_ports(const Selector& selector, const PrefixSet& networks, Side& side) const;
+  bool add_translations(const Selector& selector, const PrefixSet& networks, Side& side) const;
+  bool add_outside(const Selector& selector, const PrefixSet& networks, Side& side) const;
 
   const Network& network_;
   const Distinctions* distinctions_;

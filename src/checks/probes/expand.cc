@@ -158,7 +158,8 @@ void require_common_family(const Side& one, const Side& other, const Network& ne
   for (const End& end : other.ends) families.insert(end.ip.v6);
   std::map<std::string, bool> fits;
   for (const End& end : one.ends)
-    if (!end.port.empty() || !one.has_wildcard) fits[name_of(end)] |= families.contains(end.ip.v6);
+    if (!end.port.empty() || !(one.has_wildcard || one.has_any_family))
+      fits[name_of(end)] |= families.contains(end.ip.v6);
   for (const auto& [name, has_family] : fits)
     if (!has_family && !families.empty())
       expansion.problems.push_back(fmt::format("`{}` has no IPv{} address, which the other end needs", name,
@@ -188,7 +189,7 @@ class ConnectionProbes {
     for (const std::string& text : traffic.except) except_.push_back(Selector::parse(text));
     for (const std::vector<PortRange>* ranges : {&traffic.tcp, &traffic.udp}) {
       for (const PortRange& range : *ranges) services_text_ += range.text() + ' ';
-      services_text_ += traffic.icmp ? "+" : "-";
+      services_text_ += traffic.icmp ? icmp_text(traffic.icmp_types, '+') : "-";
     }
     // An exception can take a translation from the paths to a target.
     for (const Selector& selector : except_)
@@ -350,6 +351,7 @@ class ConnectionProbes {
       single_out_dns(traffic_, services);
     for (const ServiceClass& service : services) {
       if (traffic_.expects_allow() && !serves(pair.to, service.sample)) continue;
+      if (service.sample.protocol == Protocol::icmp && !traffic_.pings(pair.from.ip.v6)) continue;
       if (is_excepted_service(pair.to, service.sample)) continue;
       Probe probe{pair.from, pair.to, service.sample};
       probe.size = traffic_.size.value_or(0);
@@ -493,11 +495,20 @@ Expansion expand(const TrafficSpec& traffic, const ExpansionContext& context) {
 }
 
 Result<Probe> single_probe(const std::string& from, const std::string& to, const Service& service,
-                           std::optional<bool> v6, const Forwarding& forwarding) {
+                           std::optional<bool> v6, const Forwarding& forwarding,
+                           const Distinctions& distinctions) {
   const Network& network = forwarding.network();
-  const Endpoints endpoints(network, nullptr, false);
-  const Side source = endpoints.resolve({from}, true);
-  Side target = endpoints.resolve({to}, false);
+  // Of the endpoints with many outside hosts, only those with a name are traced.
+  const auto resolve = [&](const std::string& text, bool is_source) {
+    const bool is_name = Selector::parse(text).kind == Selector::Kind::workload;
+    Side side = Endpoints(network, is_name ? &distinctions : nullptr, false).resolve({text}, is_source);
+    const auto is_public = [](const End& end) { return end.is_outside && !end.ip.is_private(); };
+    if (text == kOutsideEndpoint && std::ranges::any_of(side.ends, is_public))
+      std::erase_if(side.ends, std::not_fn(is_public));
+    return side;
+  };
+  const Side source = resolve(from, true);
+  Side target = resolve(to, false);
   const auto serves = [&](const End& end) {
     return !end.translator || !network.translations_of(end.ip, service).empty();
   };

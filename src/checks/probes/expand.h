@@ -65,7 +65,8 @@ Expansion expand(const TrafficSpec& traffic, const ExpansionContext& context);
 
 /// The first probe of `kiln trace`. Unless `v6` is set, it uses IPv4 if both ends have such an address.
 Result<Probe> single_probe(const std::string& from, const std::string& to, const Service& service,
-                           std::optional<bool> v6, const Forwarding& forwarding);
+                           std::optional<bool> v6, const Forwarding& forwarding,
+                           const Distinctions& distinctions);
 
 /// False if the ends have different IP versions, or if one is link-local and they are not on one link.
 bool can_connect(const End& from, const End& to, const Network& network);

@@ -26,9 +26,10 @@ void check_types(const RowSpec& set, Diags& diags) {
   for (const std::string& address : network::address_entries(set)) types.insert(type_of(address));
   if (types.size() < 2) return;
   diags
-      .error("bad-address", set.places.at("addresses"),
-             fmt::format("address set `{}` mixes {} addresses; all addresses in a set must be of one type",
-                         set.name, join({types.begin(), types.end()}, " and ")))
+      .error(
+          "bad-address", set.places.at("addresses"),
+          fmt::format("address set `{}` mixes {} addresses; a set has either IP addresses or MAC addresses",
+                      set.name, join({types.begin(), types.end()}, " and ")))
       .help = "define one address set for each type";
 }
 

@@ -22,7 +22,7 @@ void check_uplink(const RowSpec& router, const Desired& desired, Diags& diags) {
     refuse("bgp", "a router with an uplink cannot be bound to one chassis",
            "remove `chassis` from its `options`");
   if (!uplink.uses_bgp()) return;
-  for (const char* const key : {"physnet", "vlan", "gateway", "nodes", "inbound", "announce"})
+  for (const char* const key : {"physnet", "vlan", "gateway", "nodes", "inbound", "outbound", "announce"})
     if (uplink.places.has(key))
       refuse(key, "an uplink cannot have both `bgp` and `" + std::string(key) + '`', "remove one of them");
   if (uplink.addresses.size() > 1 || uplink.address().contains('/'))

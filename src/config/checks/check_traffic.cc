@@ -14,6 +14,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/decoding/format.h"
+#include "config/sugar/endpoints.h"
 #include "model/spec.h"
 #include "model/traffic.h"
 
@@ -22,6 +23,11 @@ namespace {
 
 bool may_have_unmanaged_ports(const Desired& desired) {
   return desired.has_external_databases() || !desired.clients.empty() || !desired.provider.nodes.empty();
+}
+
+bool is_known(const std::string& text, const Desired& desired) {
+  return is_defined(Selector::parse(text), desired) || names_outside(desired, text) ||
+         !find_sets(desired, text).empty();
 }
 
 std::string help_for_endpoint(const std::string& text, const Desired& desired) {
@@ -39,11 +45,15 @@ std::string help_for_endpoint(const std::string& text, const Desired& desired) {
     (port.name == text || port.row_name() == text ? meant : names).push_back(key);
   for (const auto& [name, row] : desired.rows_of(catalog::load_balancer()))
     (name == text ? meant : names).push_back("load-balancer/" + name);
+  for (const auto& [name, row] : desired.rows_of(catalog::address_set()))
+    (name == text ? meant : names).push_back('$' + name);
+  names.emplace_back(kOutsideEndpoint);
   if (meant.empty()) meant = near_names(text, names);
   if (!meant.empty()) return "did you mean `" + meant.front() + "`?";
   if (text.starts_with("load-balancer/")) return "define it in [load-balancers], or remove the check";
   return "write a port as `SWITCH/PORT`, the ports of a switch as `SWITCH/*`, a port group as `@GROUP`, a "
-         "workload, `load-balancer/NAME`, an IP address or network, or `*`";
+         "workload, `load-balancer/NAME`, an IP address or network, an address set as `$NAME`, `outside` or "
+         "`*`";
 }
 
 bool names_translation(const Selector& selector, const Desired& desired) {
@@ -70,6 +80,10 @@ void check_form_of_endpoint(const std::string& key, const std::string& text, con
                              key, in_backticks(text)))
         .help = fmt::format("write {} for the host, or {} for the network", prefix->address.text(),
                             cidr_text(prefix->network()));
+  if (const auto sets = find_sets(desired, text);
+      !sets.empty() && !sets.front()->texts("addresses").empty() && networks_in(sets).empty())
+    diags.error("bad-address", place, "address set " + in_backticks(text) + " holds MAC addresses").help =
+        "use a set of IP addresses";
   if (key == "from" && names_translation(selector, desired) && has_translation(selector, desired))
     diags.error("bad-value", place, in_backticks(text) + " cannot start a connection").help =
         "name the ports behind it in `from`";
@@ -88,7 +102,7 @@ void check_endpoints(const CheckSpec& check, const Desired& desired, Diags& diag
             .error("bad-value", check.places.at(key),
                    fmt::format("the port of workload `{}` is not in the configuration", text))
             .help = "use a `ping` check for this workload";
-      if (is_defined(Selector::parse(text), desired) || may_have_unmanaged_ports(desired)) continue;
+      if (is_known(text, desired) || may_have_unmanaged_ports(desired)) continue;
       Diag& diag = diags.error(
           "unknown-reference", check.places.at(key),
           fmt::format("`{}` in [[checks]] refers to {}, which is not defined", key, in_backticks(text)));
@@ -108,6 +122,12 @@ void check_keys_of_check(const CheckSpec& check, Diags& diags) {
   }
   const bool needs_target = !(check.traffic.dhcp || places.has("resolve")) || places.has("tcp") ||
                             places.has("udp") || check.traffic.icmp || places.has("size");
+  for (const IcmpType& type : check.traffic.icmp_types)
+    if (!type.is_echo_request())
+      diags
+          .error("bad-value", places.at("icmp"),
+                 "a check can send only echo requests, not ICMP type " + type.text)
+          .help = "write icmp = \"echo-request\"";
   if (places.has("size") && !check.traffic.expects_allow())
     diags.error("bad-value", places.at("size"), "a check with `size` cannot expect `deny`").help =
         "remove `size`; a denial holds for packets of any size";
@@ -154,7 +174,7 @@ void assume_unmanaged_endpoints(Desired& desired, Diags& diags) {
          {std::pair("from", &check.traffic.from), std::pair("to", &check.traffic.to),
           std::pair("except", &check.traffic.except)})
       for (const std::string& text : *texts) {
-        if (is_defined(Selector::parse(text), desired)) continue;
+        if (is_known(text, desired)) continue;
         Diag& diag = diags.warning("needs-unmanaged-part", check.places.at(key),
                                    fmt::format("`{}` in [[checks]] refers to {}, which is not in the "
                                                "configuration; unless it exists in OVN, the check fails",

@@ -48,6 +48,7 @@ void warn_about_zero_address(const std::vector<std::string>& texts, const Places
 
 void warn_about_rule(const SecurityRule& rule, const char* peers_key, Diags& diags) {
   warn_about_zero_address(rule.peers, rule.places, peers_key, diags);
+  warn_about_zero_address(rule.except, rule.places, "except", diags);
   for (const auto& [number, key, ports] : {std::tuple(6, "tcp", &rule.tcp), std::tuple(17, "udp", &rule.udp),
                                            std::tuple(132, "sctp", &rule.sctp)})
     if (rule.protocol == number && !ports->empty())
@@ -73,6 +74,7 @@ void warn_about_routers(const Desired& desired, Diags& diags) {
   for (const auto& [key, router] : desired.rows_of(catalog::logical_router()))
     for (const UplinkSpec& uplink : router.uplinks) {
       warn_about_zero_address(uplink.inbound, uplink.places, "inbound", diags);
+      warn_about_zero_address(uplink.outbound, uplink.places, "outbound", diags);
       for (const std::string& node : uplink.nodes)
         warn_about_chassis_list(node, uplink.places.at("nodes"), R"(write an array, such as ["n1", "n2"])",
                                 diags);
@@ -88,22 +90,30 @@ void warn_about_routers(const Desired& desired, Diags& diags) {
 void warn_about_full_dns_names(const Desired& desired, const SourceTexts& sources, Diags& diags) {
   StringPlaces places(sources);
   for (const auto& [key, port] : desired.rows_of(catalog::logical_switch_port())) {
-    const std::string& name = port.text("dns-name");
-    if (!name.contains('.')) continue;
-    const RowSpec& on = *desired.find(catalog::logical_switch(), port.parent);
-    const std::string domain =
-        on.text("dns-domain").empty() ? with_hyphens(on.name) + ".internal" : on.text("dns-domain");
-    // The normal form has no final dot, so only the file shows it.
-    const Span& place = port.places.at("dns-name");
-    const std::string absolute = name + '.';
-    const bool has_final_dot = places.part_of(place, absolute, name.size(), absolute.size()) != place;
-    if (has_final_dot || ('.' + name).ends_with('.' + domain))
-      diags
-          .warning("suspicious-value", place,
-                   fmt::format("the domain of the switch is appended to `dns-name`, which gives {}.{}", name,
-                               domain))
-          .help = "write only the part before the domain, or put a full name in a [dns] table";
+    for (const std::string& name : port.texts("dns-name")) {
+      if (!name.contains('.')) continue;
+      const RowSpec& on = *desired.find(catalog::logical_switch(), port.parent);
+      const std::string domain =
+          on.text("dns-domain").empty() ? with_hyphens(on.name) + ".internal" : on.text("dns-domain");
+      // The normal form has no final dot, so only the file shows it.
+      const Span& place = port.places.at("dns-name");
+      const std::string absolute = name + '.';
+      const bool has_final_dot = places.part_of(place, absolute, name.size(), absolute.size()) != place;
+      if (has_final_dot || ('.' + name).ends_with('.' + domain))
+        diags
+            .warning("suspicious-value", place,
+                     fmt::format("the domain of the switch is appended to `dns-name`, which gives {}.{}",
+                                 name, domain))
+            .help = "write only the part before the domain, or put a full name in a [dns] table";
+    }
   }
+  for (const auto& [key, balancer] : desired.rows_of(catalog::load_balancer()))
+    for (const std::string& name : balancer.texts("dns-name"))
+      if (name.contains('.'))
+        diags
+            .warning("suspicious-value", balancer.places.at("dns-name"),
+                     "the domain of a switch is appended to " + in_backticks(name))
+            .help = "write only the part before the domain, or put a full name in a [dns] table";
 }
 
 }  // namespace

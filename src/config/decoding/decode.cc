@@ -1,6 +1,7 @@
 #include "config/decoding/decode.h"
 
 #include "catalog/catalog.h"
+#include "catalog/shorthand_keys.h"
 #include "config/decoding/file.h"
 #include "config/decoding/map_value.h"
 #include "config/decoding/table_reader.h"
@@ -26,6 +27,43 @@ void take_from_blocks(Rows& rows, Desired& desired) {
     }
     row.blocks = std::vector<RowSpec::Blocks>();
   }
+}
+
+/// Removes the keys of [defaults.switch] from the switches on which they would be an error or have no effect.
+void drop_unusable_defaults(const Value& defaults, RowSpec& on) {
+  const auto drop = [&](const std::string& key) {
+    const Entry* inherited = defaults.find(key);
+    if (inherited == nullptr || on.places.at(key) != inherited->value.span) return;
+    on[key] = RowSpec(*on.kind).at(key);
+    on.places.keys.erase(key);
+  };
+  if (on.texts("subnet").empty())
+    for (const char* const key : catalog::kKeysOfSubnets) drop(key);
+  if (on.text("physnet").empty()) drop("vlan");
+  if (!on.flag("dhcp")) drop("dhcp-options");
+  if (!on.flag("dhcp") || on.text("ipv6-mode") == "slaac") drop("dhcpv6-options");
+  if (!on.flag("dns"))
+    for (const char* const key : {"dns-domain", "dns-authoritative"}) drop(key);
+}
+
+/// An empty range names no endpoint, whereas a rule without endpoints would allow all of them.
+void drop_empty_endpoints(Decoded& decoded, Diags& diags) {
+  const auto names_none = [&](const std::vector<std::string>& texts, const Places& places, const char* key) {
+    return texts.empty() && places.has(key) && !decoded.refused.contains(places.at(key));
+  };
+  for (auto& [name, group] : decoded.desired.security_groups) {
+    std::erase_if(group.ingress,
+                  [&](const SecurityRule& rule) { return names_none(rule.peers, rule.places, "from"); });
+    std::erase_if(group.egress,
+                  [&](const SecurityRule& rule) { return names_none(rule.peers, rule.places, "to"); });
+  }
+  std::erase_if(decoded.desired.checks, [&](const CheckSpec& check) {
+    const bool is_from = names_none(check.traffic.from, check.places, "from");
+    if (!is_from && !names_none(check.traffic.to, check.places, "to")) return false;
+    diags.warning("ignored-setting", check.places.at(is_from ? "from" : "to"),
+                  "this range is empty, so the check is left out");
+    return true;
+  });
 }
 
 /// What the file leaves to kiln and what depends on other tables.
@@ -65,6 +103,10 @@ Decoded decode(const Value& root, Diags& diags) {
     return decoded;
   }
   read_top(root, decoded, diags, [&](TableReader& reader) { describe(reader, decoded.desired); });
+  if (const Entry* defaults = root.find_dotted("defaults.switch"))
+    for (auto& [name, on] : decoded.desired.rows[catalog::logical_switch().name].change())
+      drop_unusable_defaults(defaults->value, on);
+  drop_empty_endpoints(decoded, diags);
   derive(decoded.desired);
   return decoded;
 }

@@ -79,7 +79,8 @@ void describe_modules(Visitor& visit, std::map<std::string, ModuleSpec>& instanc
              .doc = "Instances of modules, by name. A module is a file whose keys and strings can have "
                     "variables. As with nodes, a name can be a range, such as `t[01-20]`.",
              .format = Format::network_name,
-             .example = "shop"},
+             .example = "shop",
+             .takes_ranges = true},
             instances, ModuleSpec{});
 }
 

@@ -12,10 +12,11 @@
 
 namespace kiln {
 
-/// `[defaults]`: what every node and every port starts as.
+/// `[defaults]`: what every node, switch and port starts as.
 struct Defaults {
   NodeSpec& node;
   RowSpec& port;
+  RowSpec& logical_switch;
 };
 
 template <typename Visitor>
@@ -31,6 +32,13 @@ void describe(Visitor& visit, Defaults& defaults) {
               "those that must be unique, such as `name`. A key set on a port overrides the default.",
        .example = "{ port-security = true }"},
       defaults.port);
+  visit.defaults(
+      {.name = "switch",
+       .doc = "Default values for every switch. Accepts the keys of [switches.NAME], except those that must "
+              "be unique, such as `subnet`. A key set on a switch overrides the default. A switch ignores a "
+              "default that it cannot use, such as `dns-servers` without a `subnet`.",
+       .example = "{ dns-servers = \"192.0.2.53\" }"},
+      defaults.logical_switch);
 }
 
 /// The top of the file. `include`, `modules` and `variables` are gone when a file is decoded: the loader has
@@ -88,14 +96,17 @@ void describe(Visitor& visit, Desired& desired) {
   node.bgp = desired.bgp;
   node.ssh = desired.ssh;
   std::vector<RowSpec> rows = catalog::fresh_rows();
-  visit.table({.name = "defaults", .doc = "Default values for nodes and switch ports."},
-              Defaults{.node = node, .port = catalog::fresh_in(rows, catalog::logical_switch_port())});
+  visit.table({.name = "defaults", .doc = "Default values for nodes, switches and switch ports."},
+              Defaults{.node = node,
+                       .port = catalog::fresh_in(rows, catalog::logical_switch_port()),
+                       .logical_switch = catalog::fresh_in(rows, catalog::logical_switch())});
   visit.map({.name = "nodes",
              .doc = "The nodes, by name. A name can be a range: `n[1-3]` defines three nodes. In the strings "
                     "of a range, `{n}` is the number, `{x}` is the number as two hexadecimal digits and "
                     "`{name}` is the name. `{n+10}` and `{x-1}` add an offset.",
              .format = Format::node_name,
-             .example = "n1"},
+             .example = "n1",
+             .takes_ranges = true},
             desired.nodes, node);
   visit.map({.name = "clients",
              .doc = "External programs that connect to the databases with their own certificate, by name, "
@@ -116,7 +127,8 @@ void describe(Visitor& visit, Desired& desired) {
              .doc = "Network namespaces attached to logical switch ports, by name. As with nodes, a name can "
                     "be a range, such as `vm[1-20]`.",
              .format = Format::workload_name,
-             .example = "vm1"},
+             .example = "vm1",
+             .takes_ranges = true},
             desired.workloads, WorkloadSpec{});
   visit.map({.name = "pause",
              .doc = "Nodes or resources that kiln temporarily does not change. Use a node name, or a "
@@ -126,7 +138,8 @@ void describe(Visitor& visit, Desired& desired) {
             desired.pauses, PauseSpec{});
   visit.array({.name = "checks",
                .doc = "Traffic that must be allowed or denied. `kiln test` checks it in a sandbox; `kiln "
-                      "apply` and `kiln verify` check it on the deployment."},
+                      "apply` and `kiln verify` check it on the deployment.",
+               .is_appended = true},
               desired.checks);
   std::map<std::string, config::ModuleSpec> instances;
   describe_modules(visit, instances);

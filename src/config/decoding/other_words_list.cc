@@ -161,7 +161,7 @@ void add_words_of_the_top(std::vector<OtherWords>& list) {
        .words = "prevent-destroy protect lifecycle",
        .why = "write protect = true on each switch, port or workload that must not be deleted"},
       {.table = "checks",
-       .words = "http https url command port protocol",
+       .words = "http https url command port protocol sctp",
        .write = "tcp = 443",
        .why = "a check is for TCP ports, UDP ports or ICMP"},
   };

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -43,6 +44,34 @@ void TableReader::operator()(const Field& field, std::vector<PortRange>& member)
     else
       bad_value("out-of-range", item.span, field.name, in_backticks(text), kExpected).help =
           "for several ports write an array, such as [80, 443]; for all ports write \"1-65535\"";
+  }
+}
+
+void TableReader::operator()(const Field& field, IcmpTypes member) {
+  const Entry* entry = take(field);
+  if (!entry) return;
+  const Value& written = entry->value;
+  member.on = !written.is(Value::Type::boolean) || written.boolean;
+  if (written.is(Value::Type::boolean)) return;
+  const std::vector<Value> items = written.is(Value::Type::array) ? written.items : std::vector{written};
+  if (items.empty()) bad_value("empty-list", written.span, field.name, "an empty array", "at least one type");
+  for (const Value& item : items) {
+    if (!item.is(Value::Type::integer) && !item.is(Value::Type::string)) {
+      wrong_type(field, item, "`true`, `false`, an ICMP type or an array of types");
+      continue;
+    }
+    const std::string text = item.is(Value::Type::integer) ? std::to_string(item.integer) : item.text;
+    if (const auto type = IcmpType::parse(text)) {
+      if (std::ranges::count(member.types, type->text, &IcmpType::text) == 0) member.types.push_back(*type);
+      continue;
+    }
+    std::vector<std::string> names;
+    for (const IcmpType& type : IcmpType::named()) names.push_back(type.text);
+    const std::vector<std::string> near =
+        near_names(text == "ping" || text == "echo" ? names.front() : text, names);
+    bad_value("unknown-value", item.span, field.name, in_backticks(text),
+              "`true`, a type from 0 to 255, or one of " + join(names, ", "))
+        .help = near.empty() ? "for all types, write icmp = true" : "did you mean `" + near.front() + "`?";
   }
 }
 

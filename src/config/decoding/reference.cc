@@ -48,7 +48,7 @@ class TableRows {
   explicit TableRows(std::string path) : path_(std::move(path)) {}
 
   void operator()(const Field& field, std::string& member) {
-    add(field, text_type(field), in_quotes(member));
+    add(field, text_type(field) + (field.or_list ? ", or an array of these" : ""), in_quotes(member));
   }
   void operator()(const Field& field, std::optional<std::string>& /*member*/) {
     add(field, text_type(field));
@@ -63,6 +63,11 @@ class TableRows {
   }
   void operator()(const Field& field, std::vector<PortRange>& /*member*/) {
     add(field, "a port from 1 to 65535, a range such as `\"8000-8100\"`, or an array of these");
+  }
+  void operator()(const Field& field, IcmpTypes /*member*/) {
+    std::string names;
+    for (const IcmpType& type : IcmpType::named()) names += in_quotes(type.text) + ", ";
+    add(field, "boolean; or " + names + "a number from 0 to 255, or an array of these", "`false`");
   }
   void operator()(const Field& field, OrAuto /*member*/) { add(field, "boolean, or `\"auto\"`", "`false`"); }
   template <std::integral Number>

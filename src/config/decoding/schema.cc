@@ -52,7 +52,10 @@ void require_keys(Json& schema, const std::vector<std::string>& required, const 
 class SchemaWriter {
  public:
   void operator()(const Field& field, std::string& member) {
-    Json& json = add(field, text_of(field));
+    Json& json =
+        add(field, field.or_list
+                       ? Json{{"anyOf", {text_of(field), list_of({.choices = field.choices, .minimum = 1})}}}
+                       : text_of(field));
     if (!member.empty()) json["default"] = member;
   }
   void operator()(const Field& field, std::optional<std::string>& /*member*/) { add(field, text_of(field)); }
@@ -84,6 +87,12 @@ class SchemaWriter {
     const Json range{{"type", "string"}, {"minLength", 1}};
     const Json list{{"type", "array"}, {"items", {{"anyOf", {number, range}}}}, {"minItems", 1}};
     add(field, {{"anyOf", {number, range, list}}});
+  }
+  void operator()(const Field& field, IcmpTypes /*member*/) {
+    const Json number{{"type", "integer"}, {"minimum", 0}, {"maximum", 255}};
+    const Json name{{"type", "string"}, {"minLength", 1}};
+    const Json list{{"type", "array"}, {"items", {{"anyOf", {number, name}}}}, {"minItems", 1}};
+    add(field, {{"anyOf", {Json{{"type", "boolean"}}, number, name, list}}})["default"] = false;
   }
   void operator()(const Field& field, TextMap& /*member*/) {
     if (field.of_numbers) {
@@ -135,7 +144,15 @@ class SchemaWriter {
   void map(const Field& field, std::map<std::string, Spec>& /*specs*/, const Spec& fresh) {
     Spec spec = fresh;
     const SharedTable* shared = shared_under(shared_under(shared_, field.name), "");
-    add(field, {{"type", "object"}, {"additionalProperties", schema_of(spec, as_defaults_, shared)}});
+    Json named = schema_of(spec, as_defaults_ && !std::is_same_v<Spec, RowSpec>, shared);
+    // The table of one member of a range has only the keys that differ.
+    if (field.takes_ranges && (named.contains("required") || named.contains("anyOf"))) {
+      const Json complete =
+          named.contains("anyOf") ? named["anyOf"].front() : Json{{"required", named["required"]}};
+      named.erase("required");
+      named["anyOf"] = Json::array({complete, Json{{"minProperties", 1}}});
+    }
+    add(field, {{"type", "object"}, {"additionalProperties", named}});
   }
   template <typename Spec>
   void array(const Field& field, std::vector<Spec>& /*specs*/) {

@@ -85,6 +85,14 @@ TableReader::TableReader(const Value& table, std::string path, const Span& self,
       prefix_(std::move(prefix)) {}
 
 void TableReader::operator()(const Field& field, std::string& member) {
+  if (const Entry* list = field.or_list ? table_.find(field.name) : nullptr;
+      list && list->value.is(Value::Type::array)) {
+    Field of_list = field;
+    of_list.minimum = 1;
+    if (std::vector<std::string> texts; take(field) && take_list(of_list, *list, texts))
+      member = join(texts, ",");
+    return;
+  }
   const Entry* entry = take(field, Value::Type::string);
   if (!entry) return;
   if (auto text = text_of(field, entry->value)) member = std::move(*text);
@@ -160,8 +168,10 @@ void TableReader::operator()(const Field& field, CommaList member) {
 }
 
 void TableReader::operator()(const Field& field, TextMap& member) {
+  const Span inherited = places_ && !member.empty() ? places_->at(prefix_ + std::string(field.name)) : Span{};
   const Entry* entry = take(field, Value::Type::table);
   if (!entry) return;
+  if (inherited.known()) warn_about_lost_defaults(*entry, member, inherited);
   member.clear();
   const std::string prefix = prefix_ + entry->key + '.';
   TableReader reader(entry->value, join_path(entry->key), entry->place(), run_, nullptr);
@@ -171,6 +181,19 @@ void TableReader::operator()(const Field& field, TextMap& member) {
       has_typed_values(field) ? std::vector<std::string>() : field.all_keys();
   for (const Entry& each : entry->value.entries) reader.read_text_map_entry(field, keys, each, member);
   if (places_) replace_places(*places_, prefix, entry->value);
+}
+
+/// An empty table shows that the defaults are not wanted.
+void TableReader::warn_about_lost_defaults(const Entry& entry, const TextMap& defaults, const Span& place) {
+  std::vector<std::string> lost;
+  for (const auto& [key, text] : defaults)
+    if (!entry.value.entries.empty() && !entry.value.find(key)) lost.push_back(in_backticks(key));
+  if (lost.empty()) return;
+  Diag& diag = run_.diags.warning("replaced-default", entry.place(),
+                                  fmt::format("`{}` in {} replaces the whole default table, so it loses {}",
+                                              entry.key, where(), names_in_short(lost)));
+  diag.notes.push_back({.text = "the default table is here", .span = place});
+  diag.help = "repeat the keys that you need here";
 }
 
 void TableReader::read_text_map_entry(const Field& field, const std::vector<std::string>& keys,
@@ -277,6 +300,9 @@ bool TableReader::take_list(const Field& field, const Entry& entry, std::vector<
       field.takes_ranges
           ? expand_listed_ranges(entry.value.items, run_.switches, run_.listed_names, run_.diags)
           : std::nullopt;
+  if (expanded && expanded->empty() && field.minimum > 0 && !field.may_name_none &&
+      run_.diags.size() == findings)
+    bad_value("empty-list", entry.value.span, field.name, "an empty range", "at least one element");
   for (const Value& item : expanded ? *expanded : entry.value.items) {
     if (!item.is(Value::Type::string)) {
       wrong_type(field, item, "an array of strings");
@@ -436,14 +462,15 @@ void TableReader::missing(const Field& field) {
   }
   Diag& diag = run_.diags.error("missing-key", self_, fmt::format("{} has no `{}`", where(), field.name));
   if (!field.example.empty()) diag.help = fmt::format("add {} = {}", field.name, field.example);
+  if (kind_ == "modules") diag.help += ", or check that a range has this name";
 }
 
 void TableReader::refuse_as_default(const Field& field, const Entry& entry) {
   run_.refused.insert(entry.value.span);
   run_.diags
       .error("no-default", entry.key_span,
-             fmt::format("`{}` cannot be set in {}, because no two {}s can share it", field.name, where(),
-                         defaults_of_))
+             fmt::format("`{}` cannot be set in {}, because no two {}{} can share it", field.name, where(),
+                         defaults_of_, defaults_of_.ends_with("ch") ? "es" : "s"))
       .help = fmt::format("set it on each {}", defaults_of_);
 }
 

@@ -45,6 +45,7 @@ class TableReader {
   void operator()(const Field& field, UtcTime member);
   void operator()(const Field& field, CommaList member);
   void operator()(const Field& field, std::vector<PortRange>& member);
+  void operator()(const Field& field, IcmpTypes member);
   void operator()(const Field& field, FreeText member);
   void operator()(const Field& field, VariableValue& member);
   void operator()(const Field& field, VariableValues& member);
@@ -60,6 +61,9 @@ class TableReader {
   void map(const Field& field, std::map<std::string, Spec>& specs, const Spec& fresh) {
     const Entry* entry = take_named_tables(field);
     if (!entry) return;
+    // A row in the defaults of its parent is complete.
+    const std::string_view defaults_of = defaults_of_;
+    if constexpr (std::is_same_v<Spec, RowSpec>) defaults_of_ = {};
     int order = 0;
     for (const Entry& named : entry->value.entries) {
       const std::string path = join_path(entry->key, named.key);
@@ -72,6 +76,7 @@ class TableReader {
       if (is_named_table(field, named, path)) read_table(named, path, kind_of(field), {}, spec);
       specs.insert_or_assign(specs.end(), named.key, std::move(spec));
     }
+    defaults_of_ = defaults_of;
   }
 
   template <typename Spec>
@@ -92,7 +97,10 @@ class TableReader {
     const Entry* entry = take(field, Value::Type::table);
     if (!entry) return;
     defaults_of_ = field.name;
-    read_table(*entry, join_path(entry->key), field.name == "node" ? "nodes" : "switches.ports", {}, spec);
+    const char* const kind = field.name == "node"   ? "nodes"
+                             : field.name == "port" ? "switches.ports"
+                                                    : "switches";
+    read_table(*entry, join_path(entry->key), kind, {}, spec);
     defaults_of_ = {};
   }
 
@@ -158,6 +166,7 @@ class TableReader {
   const Entry* take_named_tables(const Field& field);
   void read_text_map_entry(const Field& field, const std::vector<std::string>& keys, const Entry& entry,
                            TextMap& member);
+  void warn_about_lost_defaults(const Entry& entry, const TextMap& defaults, const Span& place);
   void read_number_entry(const Field& field, const Entry& entry, TextMap& member);
   std::string things_have_names(const Field& field) const;
   std::string key_inside(const std::string& key) const;

@@ -77,10 +77,11 @@ class ModuleExpander {
       is_whole_ = false;
       return;
     }
-    if (skips_empty_) files_.drop_empty_instances(*tree);
-    std::vector<Instance> inner;
     if (!drop_long_keys(*tree, diags_)) is_whole_ = false;
-    if (!take_instances(*tree, inner, ranges_, diags_)) is_whole_ = false;
+    InstanceTables tables(skips_empty_ ? &files_ : nullptr, ranges_, diags_);
+    tables.take_from(*tree);
+    std::vector<Instance> inner = tables.instances();
+    if (!tables.is_complete()) is_whole_ = false;
     if (!expand_ranges(*tree, ranges_, diags_)) is_whole_ = false;
     trees.push_back(std::move(*tree));
     expand_all(std::move(inner), trees);

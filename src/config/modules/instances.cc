@@ -23,38 +23,24 @@
 namespace kiln::config {
 namespace {
 
-/// Stops when `octets` passes the limit.
-void replace_name_placeholder(Value& value, const std::string& name, std::size_t& octets) {
-  constexpr std::string_view kPlaceholder = "{name}";
+/// Stands for `{name}` until the previous name of an instance is known. No valid text contains it.
+constexpr std::string_view kNameMark = "\x01";
+
+/// Returns true if some text had `old`. Stops when `octets` passes the limit.
+bool replace_in_texts(Value& value, std::string_view old, std::string_view name, std::size_t& octets) {
+  bool is_found = value.text.contains(old);
   std::string text;
   std::string_view rest = value.text;
-  for (std::size_t at = rest.find(kPlaceholder); at != std::string_view::npos; at = rest.find(kPlaceholder)) {
+  for (std::size_t at = rest.find(old); at != std::string_view::npos; at = rest.find(old)) {
     octets += name.size();
-    if (octets > kMostOctets) return;
+    if (octets > kMostOctets) return true;
     text.append(rest.substr(0, at)).append(name);
-    rest.remove_prefix(at + kPlaceholder.size());
+    rest.remove_prefix(at + old.size());
   }
   value.text = text.append(rest);
-  for (Value& item : value.items) replace_name_placeholder(item, name, octets);
-  for (Entry& entry : value.entries) replace_name_placeholder(entry.value, name, octets);
-}
-
-/// The `vars` of the instances in ranges with `moved`, in which `{name}` is the previous name.
-std::map<std::string, Value> former_vars_of_ranges(const Value& modules) {
-  Value renamed;
-  Ranges ranges;
-  for (const Entry& entry : modules.entries) {
-    const Entry* moved = entry.value.find("moved");
-    const Entry* vars = entry.value.find("vars");
-    if (moved == nullptr || vars == nullptr || !is_range(entry.key)) continue;
-    renamed.entries.push_back({entry.key, entry.key_span, vars->value});
-    replace_name_placeholder(renamed.entries.back().value, moved->value.text, ranges.octets);
-  }
-  Diags reported_with_the_instances;
-  expand_ranges_in(renamed, "modules", ranges, reported_with_the_instances);
-  std::map<std::string, Value> vars;
-  for (Entry& entry : renamed.entries) vars.emplace(entry.key, std::move(entry.value));
-  return vars;
+  for (Value& item : value.items) is_found |= replace_in_texts(item, old, name, octets);
+  for (Entry& entry : value.entries) is_found |= replace_in_texts(entry.value, old, name, octets);
+  return is_found;
 }
 
 /// Returns false if a limit is exceeded.
@@ -87,20 +73,69 @@ bool is_understood(const Entry& entry, const ModuleSpec& spec) {
 
 }  // namespace
 
-bool take_instances(Value& root, std::vector<Instance>& instances, Ranges& ranges, Diags& diags) {
+void InstanceTables::take_from(Value& root) {
   Value declarations = split_off(root, "modules");
-  if (declarations.entries.empty()) return true;
-  const std::size_t findings = diags.size();
+  if (declarations.entries.empty()) return;
+  const std::size_t findings = diags_.size();
   Value& modules = declarations.entries.front().value;
-  std::map<std::string, Value> former_vars = former_vars_of_ranges(modules);
-  expand_ranges_in(modules, "modules", ranges, diags);
-  if (!count_instances(modules, ranges, diags)) return false;
-  const std::map<std::string, ModuleSpec> specs = decode_instances(declarations, diags);
-  bool is_complete = findings == diags.size() && modules.is(Value::Type::table);
+  if (modules_ != nullptr) drop_empty_instances(modules);
+  Value unnamed;
+  for (const Entry& entry : modules.entries)
+    if (const Entry* vars = entry.value.find("vars"); vars != nullptr && is_range(entry.key))
+      if (Value marked = vars->value; replace_in_texts(marked, "{name}", kNameMark, unnamed_ranges_.octets))
+        unnamed.entries.push_back({entry.key, entry.key_span, std::move(marked)});
+  Diags reported_with_the_instances;
+  expand_ranges_in(unnamed, "modules", unnamed_ranges_, reported_with_the_instances);
+  for (Entry& entry : unnamed.entries) unnamed_vars_.emplace(entry.key, std::move(entry.value));
+  expand_ranges_in(modules, "modules", ranges_, diags_);
+  merge(declarations_, std::move(declarations), merged_, diags_);
+  is_complete_ = is_complete_ && findings == diags_.size();
+}
+
+void InstanceTables::drop_empty_instances(Value& modules) {
+  std::erase_if(modules.entries, [&](const Entry& entry) {
+    if (!modules_->is_empty(entry)) return false;
+    if (const auto names = names_in_range(entry.key, empty_.size() < kMostInstances ? kMostInstances : 0))
+      empty_.insert(names->begin(), names->end());
+    return true;
+  });
+}
+
+Instance::Former InstanceTables::former_of(const Instance& instance, const std::string& name,
+                                           const Span& place) {
+  Instance::Former former{name, instance.vars, place};
+  const auto unnamed = unnamed_vars_.find(instance.name);
+  for (Entry& variable : former.vars.entries) {
+    const Entry* of_range = unnamed == unnamed_vars_.end() ? nullptr : unnamed->second.find(variable.key);
+    if (of_range != nullptr && of_range->key_span == variable.key_span) {
+      variable.value = of_range->value;
+      replace_in_texts(variable.value, kNameMark, name, unnamed_ranges_.octets);
+    }
+    if (variable.value.text == instance.name) variable.value.text = name;
+  }
+  return former;
+}
+
+std::vector<Instance> InstanceTables::instances() {
+  std::vector<Instance> instances;
+  if (declarations_.entries.empty()) return instances;
+  Value& modules = declarations_.entries.front().value;
+  // A range and the table of one of its members are left out together, unless the member has another module.
+  std::erase_if(modules.entries, [&](const Entry& entry) {
+    return empty_.contains(entry.key) &&
+           (entry.value.origin == Value::Origin::range || entry.value.find("source") == nullptr);
+  });
+  if (!count_instances(modules, ranges_, diags_)) {
+    is_complete_ = false;
+    return instances;
+  }
+  const std::size_t findings = diags_.size();
+  const std::map<std::string, ModuleSpec> specs = decode_instances(declarations_, diags_);
+  is_complete_ = is_complete_ && findings == diags_.size() && modules.is(Value::Type::table);
   for (const Entry& entry : modules.entries) {
     const ModuleSpec& spec = specs.at(entry.key);
     if (!is_understood(entry, spec)) {
-      is_complete = false;
+      is_complete_ = false;
       continue;
     }
     const Span& source = spec.places.at("source");
@@ -111,29 +146,15 @@ bool take_instances(Value& root, std::vector<Instance>& instances, Ranges& range
                                                          .source_place = source,
                                                          .vars = spec.vars.table ? *spec.vars.table : Value{},
                                                          .former = std::nullopt});
-    if (spec.moved.empty()) continue;
-    const auto of_range = former_vars.find(entry.key);
-    instance.former = {spec.moved, of_range == former_vars.end() ? instance.vars : of_range->second,
-                       spec.places.at("moved")};
-    for (Entry& variable : instance.former->vars.entries)
-      if (variable.value.text == instance.name) variable.value.text = spec.moved;
+    if (!spec.moved.empty()) instance.former = former_of(instance, spec.moved, spec.places.at("moved"));
   }
-  return is_complete;
+  return instances;
 }
 
 bool drop_conflicting_instances(std::vector<Instance>& instances, Diags& diags) {
   const std::size_t findings = diags.size();
+  std::erase_if(instances, [](const Instance& instance) { return !instance.enabled; });
   std::map<std::string, Span> names;
-  std::erase_if(instances, [&](const Instance& instance) {
-    const auto [first, is_new] = names.emplace(instance.name, instance.place);
-    if (!is_new)
-      diags
-          .error("duplicate-definition", instance.place,
-                 fmt::format("[modules.{}] is defined in two files", instance.name))
-          .notes.push_back({.text = "first defined here", .span = first->second});
-    return !is_new || !instance.enabled;
-  });
-  names.clear();
   for (const Instance& instance : instances) names.emplace(instance.name, instance.place);
   std::map<std::string, Span> former_names;
   std::erase_if(instances, [&](const Instance& instance) {

@@ -71,12 +71,6 @@ void ModuleFiles::read_all(const std::vector<Value>& sources, int depth) {
   }
 }
 
-void ModuleFiles::drop_empty_instances(Value& root) {
-  for (Entry& entry : root.entries)
-    if (entry.key == "modules")
-      std::erase_if(entry.value.entries, [&](const Entry& instance) { return is_empty(instance, 0); });
-}
-
 bool ModuleFiles::is_empty(const Entry& instance, int depth) {
   const Value* source = fixed_source(instance);
   if (source == nullptr || depth >= kDeepestModule) return false;

@@ -33,8 +33,8 @@ class ModuleFiles {
   /// error, their texts still show whether an instance defines more than networks.
   void read_all(const std::vector<Value>& sources, int depth = 0);
 
-  /// Removes the instances whose modules define nothing from the tree of a file, unchecked.
-  void drop_empty_instances(Value& root);
+  /// True if the module of an instance defines nothing. The instance is not checked.
+  bool is_empty(const Entry& instance, int depth = 0);
 
  private:
   struct File {
@@ -46,7 +46,6 @@ class ModuleFiles {
     std::optional<Module> module;
   };
   File& file(const std::string& path, const Span& from);
-  bool is_empty(const Entry& instance, int depth);
 
   Read read_;
   Diags& diags_;

@@ -132,7 +132,7 @@ TEST(Modules, keys_that_become_equal_merge_like_those_of_two_files) {
 }
 
 TEST(Modules, an_instance_has_one_definition) {
-  EXPECT_THAT(expanded({{"kiln.toml", "include = ['b.toml']\nmodules.'t[1-3]'.source = 'm.toml'"},
+  EXPECT_THAT(expanded({{"kiln.toml", "include = ['b.toml']\nmodules.t2.source = 'm.toml'"},
                         {"b.toml", "modules.t2.source = 'm.toml'"},
                         {"m.toml", ""}}),
               StartsWith("b.toml:1 duplicate-definition: [modules.t2] is defined in two files"));
@@ -246,7 +246,8 @@ TEST(Modules, errors_in_instances_of_networks_do_not_hide_the_nodes) {
   const Desired without_networks = despite("[switches.'${name}']\n").value_or(Desired{});
   EXPECT_EQ(without_networks.nodes.size(), 1);
   EXPECT_EQ(without_networks.network_errors.size(), 1);
-  for (const char* const keys : {"enable = false", "moved = 't1'", "[modules.'u[2-1]']\nsource = 'm.toml'"})
+  for (const char* const keys : {"enable = false", "moved = 't1'", "[modules.t2]\nenable = false",
+                                 "[modules.'u[2-1]']\nsource = 'm.toml'"})
     EXPECT_TRUE(despite("[switches.'${name}']\n", keys)) << keys;
   EXPECT_FALSE(despite("[nodes.'${name}']\n")) << "the nodes of the instances are unknown";
 }

@@ -60,7 +60,8 @@ std::string type_mismatch(const Value& value, Value::Type type) {
 std::string help_for_type(const Value& value, Value::Type type) {
   const bool is_string = value.is(Value::Type::string);
   if (value.is(Value::Type::table) || (value.is(type) && type == Value::Type::array))
-    return "a value cannot add a table or a key; write the table in the module";
+    return "a value cannot add a table or a key; write the table in the module, or add a rule from any file "
+           "with [[security-groups.NAME.ingress]]";
   if (type == Value::Type::array) return "put the value in brackets";
   if (type == Value::Type::string && !value.is(Value::Type::array)) return "put the value in quotes";
   const bool is_quoted =

@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <optional>
 #include <set>
@@ -11,9 +10,9 @@
 #include "catalog/catalog.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/shorthands.h"
+#include "config/sugar/wiring.h"
 #include "match/fields.h"
 #include "match/parse.h"
-#include "model/bgp.h"
 #include "network/filters.h"
 #include "network/ports.h"
 #include "network/recipes/match_text.h"
@@ -94,18 +93,6 @@ BypassEffect effect_of(const network::Row& acl, const network::Model& model) {
   return effect;
 }
 
-/// OVN allows only letters, digits, `_` and `.` in the name of a set.
-std::string set_name_for(const network::Row& on, const Desired& desired) {
-  std::string name = on.label();
-  std::ranges::replace(name, '-', '_');
-  const bool is_valid =
-      std::ranges::all_of(name, [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '.'; });
-  name.insert(0, network::kDnsBypassSet);
-  return is_valid && desired.find(catalog::address_set(), name) == nullptr
-             ? name
-             : fmt::format("{}{:08x}", network::kDnsBypassSet, stable_number(on.label()));
-}
-
 class BypassRules {
  public:
   BypassRules(Expansion& to, const network::Row& on) : to_(to), on_(on) {}
@@ -130,7 +117,7 @@ class BypassRules {
     to_.at(on_.place(on_.spec()->places.has("subnet") ? "subnet" : "dns-records"),
            "security groups on switch " + on_.label());
     if (!closed_.empty()) {
-      const std::string set = set_name_for(on_, to_.desired());
+      const std::string set = set_name_for(network::kDnsBypassSet, on_.label(), to_.desired());
       to_.add(catalog::address_set(), set, {{"addresses", std::vector(closed_.begin(), closed_.end())}});
       int priority = kClosingPriority;
       while (taken_.contains(priority)) --priority;

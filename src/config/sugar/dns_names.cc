@@ -92,26 +92,39 @@ class DnsZone {
  public:
   explicit DnsZone(Diags& diags) : diags_(diags) {}
 
-  void add_ports(Expansion& to, const RowSpec& on) {
+  void add_ports(Expansion& to, const RowSpec& on, const NamedBalancers& balancers) {
     const std::string domain = dns_domain_of(to, on);
     const std::string ascii_domain = has_derived_domain(on) ? internal_domain(ascii_label(on.name)) : domain;
+    const auto add = [&](const RowSpec& row, std::vector<Ip> ips, const std::string& host,
+                         const std::string& ascii_host) {
+      Host named{.port = &row, .ips = std::move(ips), .name = dns_name_in(domain, host)};
+      if (!named.name.empty() && host == ascii_host && domain == ascii_domain) {
+        if (claim(named.name, named)) add_records(named.name, named);
+        return;
+      }
+      if (!named.name.empty() && !ascii_host.empty() &&
+          !claim(fmt::format("{} {}.{}", named.name, ascii_host, ascii_domain), named))
+        return;
+      named.aliases = {dns_name_in(ascii_domain, ascii_host), dns_name_in(domain, ascii_host)};
+      std::erase_if(named.aliases, [](const std::string& alias) { return alias.empty(); });
+      converted_.push_back(std::move(named));
+    };
     for (const RowSpec* port : to.desired().rows_in(on, catalog::logical_switch_port())) {
       std::vector<Ip> ips = ips_of(*port);
       if (ips.empty()) continue;
       const bool is_written = port->places.has("dns-name");
-      const std::string host = is_written ? port->text("dns-name") : derived_label(to, port->name);
-      const std::string ascii_host = is_written || is_ascii(port->name) ? host : ascii_label(port->name);
-      Host named{.port = port, .ips = std::move(ips), .name = dns_name_in(domain, host)};
-      if (!named.name.empty() && host == ascii_host && domain == ascii_domain) {
-        if (claim(named.name, named)) add_records(named.name, named);
-        continue;
-      }
-      if (!named.name.empty() && !ascii_host.empty() &&
-          !claim(fmt::format("{} {}.{}", named.name, ascii_host, ascii_domain), named))
-        continue;
-      named.aliases = {dns_name_in(ascii_domain, ascii_host), dns_name_in(domain, ascii_host)};
-      std::erase_if(named.aliases, [](const std::string& alias) { return alias.empty(); });
-      converted_.push_back(std::move(named));
+      for (const std::string& host : port->texts("dns-name")) add(*port, ips, host, host);
+      if (is_written) continue;
+      const std::string host = derived_label(to, port->name);
+      add(*port, std::move(ips), host, is_ascii(port->name) ? host : ascii_label(port->name));
+    }
+    const auto named = balancers.find(on.name);
+    for (const RowSpec* balancer : named == balancers.end() ? std::vector<const RowSpec*>() : named->second) {
+      std::set<Ip> vips;
+      for (const auto& [text, backends] : std::get<TextMap>(balancer->at("vips")))
+        if (const auto vip = network::ServiceAddress::parse(text)) vips.insert(vip->ip);
+      for (const std::string& host : balancer->texts("dns-name"))
+        add(*balancer, {vips.begin(), vips.end()}, host, host);
     }
   }
 
@@ -136,7 +149,7 @@ class DnsZone {
 
  private:
   struct Host {
-    const RowSpec* port;
+    const RowSpec* port;  ///< or a load balancer
     std::vector<Ip> ips;
     std::string name;                    ///< or ""
     std::set<std::string> aliases = {};  ///< made with ascii_label(); one that is ambiguous gets no record
@@ -145,11 +158,12 @@ class DnsZone {
   /// Reports an error and returns false if another port has the same `spelling` of the name.
   bool claim(const std::string& spelling, const Host& host) {
     const auto [known, is_new] = names_.try_emplace(spelling, host.port);
-    if (is_new) return true;
+    // A load balancer may have backends on several switches with one domain.
+    if (is_new || known->second == host.port) return is_new;
     const FirstUse::Use first{.by = known->second->key(), .span = known->second->places.at("dns-name")};
     report_twice(diags_, "duplicate-entry", host.port->places.at("dns-name"),
-                 fmt::format("ports `{}` and `{}` would both have the DNS name {}", first.by,
-                             host.port->key(), host.name),
+                 fmt::format("{} `{}` and {} `{}` would both have the DNS name {}", known->second->kind->one,
+                             first.by, host.port->kind->one, host.port->key(), host.name),
                  first)
         .help = "set `dns-name` on one of them";
     return false;
@@ -183,9 +197,10 @@ class DnsZone {
   std::vector<Host> converted_;  ///< those whose name is missing or has an IDNA label
 };
 
-void add_dns_zone(Expansion& to, const std::string& key, const std::vector<RowSpec*>& members) {
+void add_dns_zone(Expansion& to, const std::string& key, const std::vector<RowSpec*>& members,
+                  const NamedBalancers& balancers) {
   DnsZone zone(to.diags());
-  for (const RowSpec* on : members) zone.add_ports(to, *on);
+  for (const RowSpec* on : members) zone.add_ports(to, *on, balancers);
   const RowSpec& first = *members.front();
   to.at(first.places.at(first.places.has("dns-domain") ? "dns-domain" : "subnet"), "DNS names of ports");
   TextMap records = zone.take_records();
@@ -205,7 +220,7 @@ std::string dns_domain_of(Expansion& to, const RowSpec& on) {
   return internal_domain(label.empty() ? ascii_label(on.name) : label);
 }
 
-void expand_dns_names(Expansion& to) {
+void expand_dns_names(Expansion& to, const NamedBalancers& balancers) {
   std::map<std::string, std::vector<RowSpec*>> zones;
   for (auto& [name, on] : to.rows(catalog::logical_switch())) {
     if (dns_domain_of(to, on).empty()) continue;
@@ -233,7 +248,7 @@ void expand_dns_names(Expansion& to) {
     }
   };
   for (const auto& [key, members] : zones) {
-    add_dns_zone(to, key, members);
+    add_dns_zone(to, key, members, balancers);
     let_ask(key, key);
   }
   for (const auto& [name, router] : to.rows(catalog::logical_router()))

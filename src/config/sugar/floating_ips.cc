@@ -37,7 +37,8 @@ std::optional<Ip> floating_ip_target(Expansion& to, const Ip& external, const st
   };
   if (const std::optional<Ip> ip = Ip::parse(text))
     return ip->v6 == external.v6 ? ip : refuse("their IP versions differ");
-  if (names_in_range(text, kMostRangeNames).size() > 1) return refuse("it is not a single port");
+  if (is_range(text) && names_in_range(text, 1).value_or(std::vector<std::string>()).size() != 1)
+    return refuse("it is not a single port");
   const auto ports = ports_of(to, text, place);
   if (!ports) return std::nullopt;
   if (Selector::parse(text).kind != Selector::Kind::port) return refuse("it is not a single port");

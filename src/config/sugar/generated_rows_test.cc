@@ -24,7 +24,8 @@ constexpr const char* kSwitch = "switches.a.subnet = '10.0.1.0/24'\nswitches.a.r
 
 /// `tables` follows switch `a` on router `r`, whose uplink also has `keys`.
 std::string with_uplink(const std::string& tables, const std::string& keys = "") {
-  return kSwitch + tables +
+  return kSwitch + std::string(tables.contains("a.dns-servers") ? "" : "switches.a.dns-servers = []\n") +
+         tables +
          "\nrouters.r.uplink = [{ physnet = 'public', address = '203.0.113.2/24', gateway = '203.0.113.1', "
          "nodes = ['g'], snat = 'auto'" +
          (keys.empty() ? "" : ", " + keys) + " }]\n";
@@ -247,7 +248,7 @@ TEST(AuditMode, tracks_connections_only_where_that_changes_nothing) {
             "allow-related");
 }
 
-TEST(SecurityWarnings, a_narrower_group_may_add_all_egress_to_a_common_one) {
+TEST(SecurityWarnings, a_group_without_egress_always_cancels_a_limit) {
   const auto slugs = [](const std::string& common) {
     return slugs_of(
         with_uplink("security-groups = { open = {}, closed = { egress = [], allow-dns = 'none' } }\n"
@@ -255,7 +256,7 @@ TEST(SecurityWarnings, a_narrower_group_may_add_all_egress_to_a_common_one) {
                     "switches.a.ports.q.security-groups = '" +
                     common + '\''));
   };
-  EXPECT_THAT(slugs("closed"), IsEmpty());
+  EXPECT_THAT(slugs("closed"), ElementsAre("open-egress"));
   EXPECT_THAT(slugs("open"), ElementsAre("open-egress"));
 }
 

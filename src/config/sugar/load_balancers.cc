@@ -52,9 +52,7 @@ NamedBackends read_named_backends(const std::string& word) {
   const std::optional<int> port =
       colon == std::string::npos ? std::nullopt : number_in<int>(word.substr(colon + 1));
   const std::string name = port ? word.substr(0, colon) : word;
-  std::vector<std::string> names = names_in_range(name, kMostRangeNames);
-  if (names.empty()) names.push_back(name);
-  return {.names = std::move(names), .port = port};
+  return {.names = names_in_range(name, kMostRangeNames).value_or(std::vector{name}), .port = port};
 }
 
 void add_checked_backends(Expansion& to, const std::string& word, CheckedBackends& checked) {
@@ -74,8 +72,11 @@ class BalancerExpansion {
   BalancerExpansion(Expansion& to, const MonitorAddresses& monitors)
       : to_(to), reach_(to), monitors_(monitors), nat_addresses_(nat_addresses(to.desired())) {}
 
-  void expand(RowSpec& balancer) {
+  /// Returns the switches in whose domains the load balancer has its `dns-name`.
+  std::set<std::string> expand(RowSpec& balancer) {
     attach(balancer);
+    const bool is_named = !balancer.texts("dns-name").empty();
+    std::set<std::string> switches;
     const bool is_checked = balancer.flag("health-check");
     if (!is_checked && balancer.places.has("health-check-options"))
       to_.diags()
@@ -89,7 +90,7 @@ class BalancerExpansion {
       if (!vip) continue;  // check_routers() reports it
       keep_hairpin_apart(balancer, *vip);
       const bool is_rewritten = names_ports || is_forward(balancer);
-      if (!is_rewritten && !is_checked) continue;
+      if (!is_rewritten && !is_checked && !is_named) continue;
       const Span place = balancer.places.at("vips." + text);
       std::vector<Backend> backends = read_backends(*vip, targets, place);
       std::vector<std::string> texts;
@@ -100,8 +101,20 @@ class BalancerExpansion {
       }
       if (is_rewritten) targets = join(texts, ",");
       if (is_checked) add_health_check(balancer, text, *vip, backends);
+      if (is_named) add_switches(balancer, vip->ip, backends, switches);
     }
     balancer["vips"] = std::move(vips);
+    std::erase_if(switches, [&](const std::string& on) {
+      return dns_domain_of(to_, *to_.desired().find(catalog::logical_switch(), on)).empty();
+    });
+    if (is_named && switches.empty())
+      to_.diags()
+          .warning("no-dns-name", balancer.places.at("dns-name"),
+                   fmt::format("load balancer `{}` gets no DNS name, because no switch with DNS names has "
+                               "one of its backends or virtual addresses",
+                               balancer.name))
+          .help = "put a full name in a [dns] table";
+    return switches;
   }
 
   /// On the router alone, replies to clients inside would not be translated.
@@ -209,6 +222,16 @@ class BalancerExpansion {
     return ports.size() == 1 ? ports.front()->spec() : nullptr;
   }
 
+  void add_switches(const RowSpec& balancer, const Ip& vip, const std::vector<Backend>& backends,
+                    std::set<std::string>& switches) {
+    for (const Backend& backend : backends)
+      if (const RowSpec* port = backend.row ? backend.row : port_with(backend.ip, balancer))
+        switches.insert(port->parent);
+    for (const std::string& on : inner_switches_of(balancer.text("router")))
+      for (const Prefix& subnet : subnets_of(to_.model(), *to_.desired().find(catalog::logical_switch(), on)))
+        if (subnet.contains(vip)) switches.insert(on);
+  }
+
   /// "PORT:SOURCE", or "" if the backend has no known port or its subnet no free address.
   std::string monitor_mapping(const Backend& backend, const RowSpec& balancer) {
     const RowSpec* port = backend.row ? backend.row : port_with(backend.ip, balancer);
@@ -261,10 +284,13 @@ class BalancerExpansion {
 
 }  // namespace
 
-void expand_load_balancers(Expansion& to, const MonitorAddresses& monitors) {
+NamedBalancers expand_load_balancers(Expansion& to, const MonitorAddresses& monitors) {
   BalancerExpansion expansion(to, monitors);
-  for (auto& [name, balancer] : to.rows(catalog::load_balancer())) expansion.expand(balancer);
+  NamedBalancers named;
+  for (auto& [name, balancer] : to.rows(catalog::load_balancer()))
+    for (const std::string& on : expansion.expand(balancer)) named[on].push_back(&balancer);
   expansion.attach_groups();
+  return named;
 }
 
 void spare_routed_vlans(Expansion& to) {

@@ -186,8 +186,8 @@ class PhysnetUplink {
   }
 
   bool is_routed(const Prefix& network) const {
-    return std::ranges::any_of(spec_.inbound,
-                               [&](const std::string& text) { return valid_prefix(text).includes(network); });
+    const auto has_it = [&](const std::string& text) { return valid_prefix(text).includes(network); };
+    return std::ranges::any_of(spec_.inbound, has_it) || std::ranges::any_of(spec_.outbound, has_it);
   }
 
   /// A network that the outside reaches directly is not translated.
@@ -274,7 +274,8 @@ class PhysnetUplink {
 
   void warn_about_lost_replies() {
     if (!to_.desired().rows_in(router_, catalog::nat()).empty() || !spec_.inbound.empty() ||
-        !to_.model().load_balancers_of(to_.model().at(router_)).empty() || inner_.empty())
+        !spec_.outbound.empty() || !to_.model().load_balancers_of(to_.model().at(router_)).empty() ||
+        inner_.empty())
       return;
     to_.diags()
         .warning("ignored-setting", spec_.places.at("snat"),
@@ -282,7 +283,7 @@ class PhysnetUplink {
                              "replies reach its networks",
                              router_.name))
         .help =
-        R"(set snat = "auto" with an `address` of the networks' IP version, or list the routed networks in `inbound`)";
+        R"(set snat = "auto" with an `address` of the networks' IP version, or list the routed networks in `outbound` or `inbound`)";
   }
 
   Expansion& to_;

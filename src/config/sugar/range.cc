@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <expected>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <string>
@@ -13,6 +14,7 @@
 #include "base/text.h"
 #include "config/decoding/format.h"
 #include "config/limits.h"
+#include "config/merge.h"
 
 namespace kiln::config {
 namespace {
@@ -33,7 +35,9 @@ struct Range {
   int last = 0;
   int width = 0;  ///< of numbers that are written with zeros in front
 
-  std::size_t size() const { return static_cast<std::size_t>(last - first) + 1; }
+  /// `[1-0]` is empty. Any other range that ends before it begins is more likely a mistake.
+  bool is_reversed() const { return last < first && first != 1; }
+  std::size_t size() const { return static_cast<std::size_t>(last + 1 - first); }
   std::string name(int number) const { return fmt::format("{}{:0{}}{}", before, number, width, after); }
 };
 
@@ -74,33 +78,6 @@ std::string range_meant_by(std::string_view name) {
   std::string meant = fmt::format("{}[{}-{}]{}", name.substr(0, open), inside.substr(0, first),
                                   inside.substr(last), name.substr(close + 1));
   return parse_range(meant) ? meant : "";
-}
-
-std::string as_part(const Range& range, int first, int last) {
-  if (first == last) {
-    const std::string name = range.name(first);
-    return name.find('.') == std::string::npos ? name : '"' + name + '"';
-  }
-  return fmt::format("\"{}[{:0{}}-{:0{}}]{}\"", range.before, first, range.width, last, range.width,
-                     range.after);
-}
-
-/// The range in parts, of which one is `name` alone, a name that it makes: what to write where that has a
-/// table of its own too.
-std::string split_at(const std::string& path, std::string_view range_name, std::string_view name) {
-  const std::optional<Range> range = parse_range(range_name);
-  if (!range) return "";
-  name.remove_prefix(range->before.size());
-  name.remove_suffix(range->after.size());
-  const int number = number_of(name).value_or(range->first);
-  std::vector<std::string> parts;
-  const auto add = [&](int first, int last) {
-    if (first <= last) parts.push_back(fmt::format("[{}.{}]", path, as_part(*range, first, last)));
-  };
-  add(range->first, number - 1);
-  add(number, number);
-  add(number + 1, range->last);
-  return "a name in a range cannot also have its own table; split the range into " + join(parts, ", ");
 }
 
 /// One name of a range, while its block is copied for it.
@@ -146,34 +123,19 @@ class Expander {
   Expander(Ranges& ranges, Diags& diags) : ranges_(ranges), diags_(diags) {}
 
   /// The named things in `table`, which is at `path`.
-  void expand(Value& table, const std::string& path) {
+  void expand(Value& table, const std::vector<std::string>& path) {
     // A port may be called `vlan(10.20)`.
-    const bool any_name = path.ends_with(".ports");
+    const bool any_name = path.back() == "ports";
     if (any_name && std::ranges::none_of(table.entries, has_brackets, &Entry::key)) return;
     std::vector<Entry> expanded;
-    struct Known {
-      Span place;
-      std::string key;  ///< as it is written: its range, where it is of one
-    };
-    std::map<std::string, Known, std::less<>> known;
-    for (Entry& entry : table.entries) {
-      const std::string key = entry.key;
-      std::vector<Entry> made = entries_of(std::move(entry), any_name);
-      for (Entry& one : made) {
-        const auto [first, is_new] = known.emplace(one.key, Known{one.place(), key});
-        if (is_new)
-          expanded.push_back(std::move(one));
-        else
-          report_twice(path, one, first->second.place,
-                       has_brackets(key) == has_brackets(first->second.key)
-                           ? ""
-                           : split_at(path, has_brackets(key) ? key : first->second.key, one.key));
-      }
-    }
+    for (Entry& entry : table.entries)
+      std::ranges::move(entries_of(std::move(entry), any_name), std::back_inserter(expanded));
     table.entries = std::move(expanded);
+    merge_equal_keys(table, path, diags_);
   }
 
   bool complete() const { return complete_; }
+  void fill_in_member(Entry& member, int number) { fill_in(member.value, {member.key, number}); }
 
  private:
   /// Itself, or one for each name of its range.
@@ -197,6 +159,8 @@ class Expander {
       const std::string name = range->name(number);
       Entry copy = entry;
       copy.key = name;
+      copy.value.origin = Value::Origin::range;
+      copy.value.member_number = number;
       if (!fill_in(copy.value, {name, number})) return {};
       if (ranges_.octets > kMostOctets) {
         refuse("bad-range", entry.key_span,
@@ -210,7 +174,7 @@ class Expander {
   }
 
   bool fits(const Range& range, const Entry& entry) {
-    if (range.last < range.first) {
+    if (range.is_reversed()) {
       refuse("bad-range", entry.key_span,
              fmt::format("{} ends before it begins; put the smaller number first", in_backticks(entry.key)));
       return false;
@@ -276,13 +240,6 @@ class Expander {
     for (const Entry& entry : value.entries) note_places(entry);
   }
 
-  void report_twice(const std::string& path, const Entry& entry, const Span& first, std::string help) {
-    Diag& diag = diags_.error("duplicate-definition", entry.place(),
-                              fmt::format("[{}.{}] is defined twice", path, entry.key));
-    diag.notes.push_back({.text = "first defined here", .span = first});
-    diag.help = std::move(help);
-  }
-
   void refuse(std::string slug, const Span& span, std::string message) {
     complete_ = false;
     diags_.error(std::move(slug), span, std::move(message));
@@ -310,28 +267,33 @@ bool is_range(std::string_view name) {
   return parse_range(name).has_value();
 }
 
-bool expand_ranges_in(Value& table, const std::string& path, Ranges& ranges, Diags& diags) {
+bool expand_ranges_in(Value& table, const std::string& key, Ranges& ranges, Diags& diags) {
   Expander expander(ranges, diags);
-  expander.expand(table, path);
+  expander.expand(table, {key});
   return expander.complete();
+}
+
+void fill_placeholders(Entry& member, int number, Diags& diags) {
+  Ranges ranges;
+  Expander(ranges, diags).fill_in_member(member, number);
 }
 
 bool expand_ranges(Value& root, Ranges& ranges, Diags& diags) {
   Expander expander(ranges, diags);
   for (const char* const named : {"nodes", "workloads"})
-    if (Value* const table = table_in(root, named)) expander.expand(*table, named);
+    if (Value* const table = table_in(root, named)) expander.expand(*table, {named});
   if (Value* const switches = table_in(root, "switches"))
     for (Entry& on : switches->entries)
       if (Value* const ports = table_in(on.value, "ports"))
-        expander.expand(*ports, fmt::format("switches.{}.ports", on.key));
+        expander.expand(*ports, {"switches", on.key, "ports"});
   return expander.complete();
 }
 
-std::vector<std::string> names_in_range(const std::string& text, std::size_t most) {
+std::optional<std::vector<std::string>> names_in_range(const std::string& text, std::size_t most) {
   const std::optional<Range> range = parse_range(text);
-  if (!range) return {text};
+  if (!range) return std::vector{text};
+  if (range->is_reversed() || range->size() > most) return std::nullopt;
   std::vector<std::string> names;
-  if (range->last < range->first || range->size() > most) return names;
   for (int number = range->first; number <= range->last; ++number) names.push_back(range->name(number));
   return names;
 }
@@ -354,15 +316,16 @@ std::optional<std::vector<Value>> expand_listed_ranges(const std::vector<Value>&
       expanded.push_back(item);
       continue;
     }
-    std::vector<std::string> names =
-        names_in_range(item.text, std::min(kMostRangeNames, kMostListedNames - made));
-    if (names.empty())
+    auto names = names_in_range(item.text, std::min(kMostRangeNames, kMostListedNames - made));
+    if (!names) {
       diags.error("bad-range", item.span,
                   fmt::format("{} ends before it begins, or is too large: a range has at most {} names, and "
                               "the ranges in all lists at most {}",
                               in_backticks(item.text), kMostRangeNames, kMostListedNames));
-    made += names.size();
-    for (std::string& name : names) expanded.emplace_back(item).text = std::move(name);
+      continue;
+    }
+    made += names->size();
+    for (std::string& name : *names) expanded.emplace_back(item).text = std::move(name);
   }
   return expanded;
 }

@@ -37,15 +37,18 @@ struct Ranges {
 /// Expands ranges among the names of nodes, workloads and ports. False, and errors, where one cannot be.
 bool expand_ranges(Value& root, Ranges& ranges, Diags& diags);
 
-/// The same for the names in one table, which is at `path`.
-bool expand_ranges_in(Value& table, const std::string& path, Ranges& ranges, Diags& diags);
+/// The same for the names in the top-level table `key`.
+bool expand_ranges_in(Value& table, const std::string& key, Ranges& ranges, Diags& diags);
+
+/// Replaces the placeholders in the own table of a member of a range.
+void fill_placeholders(Entry& member, int number, Diags& diags);
 
 /// True for a name such as `vm[1-3]`.
 bool is_range(std::string_view name);
 
-/// The names that a range such as `a/vm[1-3]` stands for. Any other text stands for itself. Empty if the
+/// The names that a range such as `a/vm[1-3]` stands for. Any other text stands for itself. Nothing if the
 /// range ends before it begins or has more than `most` names.
-std::vector<std::string> names_in_range(const std::string& text, std::size_t most);
+std::optional<std::vector<std::string>> names_in_range(const std::string& text, std::size_t most);
 
 /// The items of an array, with each range replaced by its names; nothing if there is no range. `made` counts
 /// the names of all arrays, for a limit. The name of one of `switches`, which may be null, is not a range.

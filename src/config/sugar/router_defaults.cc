@@ -15,6 +15,7 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/sugar/expand.h"
+#include "config/sugar/shorthands.h"
 #include "config/sugar/wiring.h"
 #include "model/row.h"
 #include "model/spec.h"
@@ -89,6 +90,7 @@ class RouterDefaults {
     if (uplink_ == nullptr) return;
     if (!uplink().uses_bgp() && uplink().announce) announce_addresses();
     if (uplink().source_check) drop_inner_sources();
+    if (!uplink().outbound.empty()) admit_only_replies(to_, router_, inner_, inner_sources());
   }
 
  private:
@@ -247,9 +249,8 @@ class RouterDefaults {
     set_options(*uplink_->switch_port, network::announcement_options(std::ranges::any_of(vips_, is_private)));
   }
 
-  /// Security groups know their peers by address, so the outside must not use an address that is routed
-  /// inwards.
-  void drop_inner_sources() {
+  /// The networks that the router routes inwards.
+  std::set<Prefix> inner_sources() {
     std::set<Prefix> networks = networks_behind(to_.model(), row_);
     networks.merge(networks_of_peers(to_.desired(), router_));
     // A route may then lead to an appliance that passes the traffic on to the outside.
@@ -273,11 +274,17 @@ class RouterDefaults {
       else if (!steers)
         networks.insert(prefix);
     }
+    std::erase_if(networks, [&](const Prefix& network) {
+      return std::ranges::any_of(outside, [&](const Prefix& outer) { return network.includes(outer); });
+    });
+    return networks;
+  }
+
+  /// Security groups know their peers by address, so the outside must not use an address that is routed
+  /// inwards.
+  void drop_inner_sources() {
     network::PeerAddresses sources;
-    for (const Prefix& network : networks) {
-      const auto is_outside_too = [&](const Prefix& outer) { return network.includes(outer); };
-      if (std::ranges::none_of(outside, is_outside_too)) sources.add(network.address.v6, network.text());
-    }
+    for (const Prefix& network : inner_sources()) sources.add(network.address.v6, network.text());
     if (sources.empty() || !to_.has_defaults(2)) return;
     // A BGP uplink has many ways in, and one way to the router.
     const std::string& on = uplink_->on->spec()->name;
@@ -315,8 +322,9 @@ void expand_router_defaults(Expansion& to) {
       !any(catalog::logical_switch(), [](const RowSpec& on) { return !on.texts("subnet").empty(); }))
     return;
   // Rows are copied on their first change. Copying them now keeps the model's pointers valid.
-  for (const RowKind* kind : {&catalog::logical_router(), &catalog::logical_router_port(),
-                              &catalog::logical_switch_port(), &catalog::switch_acl()})
+  for (const RowKind* kind :
+       {&catalog::logical_router(), &catalog::logical_router_port(), &catalog::logical_switch_port(),
+        &catalog::switch_acl(), &catalog::address_set()})
     to.rows(*kind);
   const SwitchMtus mtus(to.desired());
   for (auto& [name, router] : to.rows(catalog::logical_router())) RouterDefaults(to, router).add(mtus);

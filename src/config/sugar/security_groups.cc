@@ -15,11 +15,14 @@
 #include "base/address.h"
 #include "base/diag.h"
 #include "base/ip.h"
+#include "base/lower_case.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/checks/check_traffic.h"
 #include "config/checks/first_use.h"
 #include "config/decoding/format.h"
+#include "config/limits.h"
+#include "config/sugar/endpoints.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/security_exceptions.h"
 #include "config/sugar/shorthands.h"
@@ -44,6 +47,7 @@ std::string security_rule_name(const std::string& side, const SecurityRule& rule
   constexpr std::size_t kLongest = 48;
   std::string name = side + '.' + (services.words.empty() ? "all" : join(services.words, "+"));
   if (!rule.peers.empty()) name += (side == "ingress" ? ".from:" : ".to:") + join(rule.peers, ",");
+  if (!rule.except.empty()) name += ".except:" + join(rule.except, ",");
   const bool is_ascii = std::ranges::all_of(name, [](char c) { return c > ' ' && c <= '~'; });
   if (name.size() > kLongest || !is_ascii)
     name = fmt::format("{}.{:08x}", is_ascii ? name.substr(0, kLongest - 9) : side, stable_number(name));
@@ -53,6 +57,12 @@ std::string security_rule_name(const std::string& side, const SecurityRule& rule
 /// Advice for the ways in which other firewalls write peers, or "".
 std::string help_for_peer(const std::string& text) {
   if (means_everything(text)) return "write `*` for every address, or leave the key out";
+  if (const std::string word = lower_case(text);
+      word == "internet" || word == "external" || word == kOutsideEndpoint)
+    return "write `outside` for the addresses beyond the logical networks";
+  if (const Selector selector = Selector::parse(text);
+      !selector.load_balancer().empty() || !selector.floating_ip().empty())
+    return "rules see the translated addresses, so name the ports behind it";
   std::string words = text;
   std::ranges::replace(words, ',', ' ');
   const std::vector<std::string> parts = words_of(words);
@@ -87,7 +97,9 @@ Backends backends_of(Expansion& to) {
 /// What the security groups share.
 struct RuleInputs {
   Backends backends;
+  EndpointNetworks networks;
 
+  std::optional<network::PeerAddresses> outside = {};               ///< its address sets, added on first use
   std::map<const RowSpec*, std::set<std::string_view>> ports = {};  ///< of port groups, filled on first use
 
   bool has_member(const RowSpec& group, const RowSpec& port) {
@@ -183,17 +195,80 @@ class GroupRules {
     if (const auto* first = names_.claim(name, group_.name, rule.places.self)) {
       report_twice(to_.diags(), "duplicate-entry", rule.places.self,
                    fmt::format("security group `{}` has this rule twice", group_.name), *first)
-          .help = "remove one of them";
+          .help = first->span.file == rule.places.self.file &&
+                          first->span.file.instance() != rule.places.self.file.instance()
+                      ? "write it once, outside the module, or use `${name}` in it"
+                      : "remove one of them";
       return;
     }
     network::PeerAddresses peers{.is_everything = rule.peers.empty(), .by_version = {}};
     for (const std::string& text : rule.peers)
       if (!read_peer(text, rule.places.at(is_ingress ? "from" : "to"), peers)) return;
     const std::string hairpin = is_ingress ? admit_hairpins(rule, peers) : "";
+    if (!rule.except.empty()) {
+      peers = without_exceptions(rule, peers);
+      if (peers.empty()) return;
+    } else if (std::ranges::any_of(
+                   rule.peers, [&](const std::string& text) { return names_outside(to_.desired(), text); })) {
+      add_outside(rule.places.self, peers);
+    }
     const std::string match = network::rule_match(is_ingress, peers, services, hairpin);
     to_.at(rule.places.self, origin());
     if (RowSpec* acl = add_acl(side, name, network::kRulePriority, match, "allow-related"); acl && rule.log)
       to_.log(*acl, "info");
+  }
+
+  /// Every rule shares the sets, so that a new subnet changes one row.
+  void add_outside(const Span& place, network::PeerAddresses& peers) {
+    to_.at(place, "`outside` in security groups");
+    if (!inputs_.outside)
+      inputs_.outside =
+          add_address_sets(to_, set_name_for(kOutsideSet, to_.desired().cluster.name, to_.desired()),
+                           inputs_.networks.of(std::string(kOutsideEndpoint)));
+    for (const bool v6 : {false, true})
+      for (const std::string& set : inputs_.outside->by_version.at(v6 ? 1 : 0)) peers.add(v6, set);
+  }
+
+  /// kiln subtracts the addresses itself, because OVN multiplies the flows for each value of a `!=`. The
+  /// result is empty after an error.
+  network::PeerAddresses without_exceptions(const SecurityRule& rule, const network::PeerAddresses& peers) {
+    const Span& place = rule.places.at("except");
+    PrefixSet left = peers.is_everything ? PrefixSet::everything() : PrefixSet();
+    for (const std::string& text : rule.peers)
+      for (const Prefix& network : inputs_.networks.of(text).networks()) left.insert(network);
+    for (const std::set<std::string>& constants : peers.by_version)
+      for (const std::string& constant : constants)
+        if (const std::optional<Prefix> network = Prefix::parse(constant)) left.insert(*network);
+    for (const std::string& text : rule.except) {
+      if (network::PeerAddresses unused; !read_peer(text, place, unused)) return {};
+      for (const Prefix& network : inputs_.networks.of(text).networks()) left.erase(network);
+      for (const RowSpec* port : find_ports(to_.desired(), text).value_or(Members()))
+        if (!leave_out_port(*port, place, left)) return {};
+    }
+    if (left.networks().size() <= kMostRuleNetworks) return as_peers(left);
+    to_.diags()
+        .error(
+            "expansion-too-large", place,
+            fmt::format("without these endpoints, the rule needs more than {} networks", kMostRuleNetworks))
+        .help = "leave out whole networks instead of single addresses";
+    return {};
+  }
+
+  /// A port can also send from a link-local address of its choice, and from those that it shares.
+  bool leave_out_port(const RowSpec& port, const Span& place, PrefixSet& left) {
+    left.erase(valid_prefix("fe80::/10"));
+    for (const SharedAddress& address : shared_)
+      if (std::ranges::count(address.users, &port) > 0) left.erase(Prefix::of(address.ip));
+    const std::vector<Ip> ips = ips_of(port);
+    for (const Ip& ip : ips) left.erase(Prefix::of(ip));
+    if (ips.empty())
+      to_.diags()
+          .error(
+              "bad-address", place,
+              fmt::format("port `{}` has no IP address in the configuration, so the rule cannot leave it out",
+                          port.key()))
+          .help = "give it an `ip`, or leave out its network";
+    return !ips.empty();
   }
 
   /// Returns false after an error. A peer without any address is an error, since it must not mean all.
@@ -201,6 +276,7 @@ class GroupRules {
     const Selector selector = Selector::parse(text);
     if (text.starts_with('$')) return read_address_set(text, place, peers);
     if (selector.kind == Selector::Kind::everything) return peers.is_everything = true;
+    if (names_outside(to_.desired(), text)) return true;
     if (Prefix::parse(text)) {
       const auto normal = normal_text(Format::set_address, text);
       if (normal)
@@ -213,8 +289,7 @@ class GroupRules {
       return normal.has_value();
     }
     if (const std::string help = help_for_peer(text);
-        !help.empty() && selector.kind != Selector::Kind::group &&
-        to_.desired().find(catalog::logical_switch_port(), text) == nullptr) {
+        !help.empty() && selector.kind != Selector::Kind::group && !find_ports(to_.desired(), text)) {
       to_.diags()
           .error("unknown-reference", place, in_backticks(text) + " is not a port, a group or a network")
           .help = help;
@@ -258,14 +333,15 @@ class GroupRules {
   }
 
   bool read_address_set(const std::string& text, const Span& place, network::PeerAddresses& peers) {
-    const RowSpec* set = to_.desired().find(catalog::address_set(), text.substr(1));
-    if (!set) {
+    const std::vector<const RowSpec*> sets = find_sets(to_.desired(), text);
+    if (sets.empty()) {
       to_.diags()
           .error("unknown-reference", place, "address set " + in_backticks(text) + " is not defined")
           .help = "define it as [address-sets.NAME], or write `@NAME` for a group";
       return false;
     }
-    const std::vector<std::string> addresses = network::address_entries(*set);
+    const std::vector<std::string> addresses = network::address_entries(*sets.front());
+    if (sets.size() > 1) peers.add(true, '$' + sets.back()->name);
     const std::optional<Prefix> first = addresses.empty() ? Prefix{} : Prefix::parse(addresses.front());
     if (first)
       peers.add(first->address.v6, text);
@@ -336,6 +412,7 @@ void expand_group_members(Expansion& to) {
   }
   FirstUse names;
   for (const auto& [name, group] : desired.security_groups) {
+    check_added_rules(to, group, members[name]);
     if (const auto* first = names.claim(port_group_name(name), name, group.places.self)) {
       report_twice(
           to.diags(), "bad-name", group.places.self,
@@ -372,7 +449,7 @@ void expand_group_members(Expansion& to) {
 
 void expand_security_rules(Expansion& to, const std::vector<SharedAddress>& shared) {
   if (to.desired().security_groups.empty()) return;
-  RuleInputs inputs{.backends = backends_of(to)};
+  RuleInputs inputs{.backends = backends_of(to), .networks = {to.desired(), to.model()}};
   for (const auto& [name, group] : to.desired().security_groups) GroupRules(to, inputs, shared, group).add();
 }
 

@@ -11,6 +11,7 @@
 #include "base/ip.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "config/sugar/endpoints.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/security_exceptions.h"
 #include "config/sugar/shorthands.h"
@@ -59,7 +60,8 @@ class RoutingDomains {
         open.push_back(peer->parent);
     for (const UplinkSpec& uplink : row.spec()->uplinks) {
       domain.router_with_uplink = &row;
-      domain.is_routed_outside = domain.is_routed_outside || uplink.snat != "auto" || !uplink.inbound.empty();
+      domain.is_routed_outside = domain.is_routed_outside || uplink.snat != "auto" ||
+                                 !uplink.inbound.empty() || !uplink.outbound.empty();
     }
     domain.is_routed_outside = domain.is_routed_outside || row.flag("partly-managed");
   }
@@ -71,7 +73,8 @@ class RoutingDomains {
 
 class GroupWarnings {
  public:
-  explicit GroupWarnings(Expansion& to) : to_(to), domains_(to.model()) {}
+  explicit GroupWarnings(Expansion& to)
+      : to_(to), domains_(to.model()), networks_(to.desired(), to.model()) {}
 
   void check(const SecurityGroupSpec& group) {
     const Members& members = members_of('@' + group.name);
@@ -125,21 +128,10 @@ class GroupWarnings {
   static bool has_open_dns(const SecurityGroupSpec& group) {
     const auto allows_all_dns = [](const SecurityRule& rule) {
       const auto is_anywhere = [](const std::string& peer) { return peer == "*" || peer == "0.0.0.0/0"; };
-      return (rule.peers.empty() || std::ranges::any_of(rule.peers, is_anywhere)) &&
+      return (rule.peers.empty() || std::ranges::any_of(rule.peers, is_anywhere)) && rule.except.empty() &&
              admits_service(rule, network::Protocol::udp, 53);
     };
     return !group.places.has("allow-dns") && std::ranges::none_of(group.egress, allows_all_dns);
-  }
-
-  /// True for a common group with `egress = []`, to which a narrower group adds all egress on purpose.
-  bool is_baseline_of(const SecurityGroupSpec& group, const SecurityGroupSpec& other) {
-    const Members& narrower = members_of('@' + other.name);
-    return group.egress.empty() && narrower.size() < members_of('@' + group.name).size() &&
-           std::ranges::all_of(
-               narrower,
-               [&](const RowSpec* port) {
-                 return std::ranges::count(port->texts("security-groups"), group.name) > 0;
-               });
   }
 
   void check_other_groups(const SecurityGroupSpec& group, const Members& members) {
@@ -148,7 +140,7 @@ class GroupWarnings {
       for (const std::string& name : port->texts("security-groups")) {
         const SecurityGroupSpec& other = to_.desired().security_groups.at(name);
         if (other.filters_egress() || other.mode == "audit" || !seen.insert(name).second ||
-            is_baseline_of(group, other) || !with_open_egress_.insert(name).second)
+            !with_open_egress_.insert(name).second)
           continue;
         Diag& diag = to_.diags().warning("open-egress", port->places.at("security-groups"),
                                          fmt::format("security group `{}` has no `egress`, so it allows all "
@@ -160,25 +152,9 @@ class GroupWarnings {
       }
   }
 
-  std::vector<Prefix> networks_of(const std::string& peer) {
-    std::vector<Prefix> networks;
-    const RowSpec* set =
-        peer.starts_with('$') ? to_.desired().find(catalog::address_set(), peer.substr(1)) : nullptr;
-    for (const std::string& text : set == nullptr ? std::vector{peer} : network::address_entries(*set))
-      if (const std::optional<Prefix> network = Prefix::parse(text)) networks.push_back(*network);
-    return networks;
-  }
-
-  bool allows(const SecurityRule& rule, const Ip& ip) {
-    return rule.peers.empty() || std::ranges::any_of(rule.peers, [&](const std::string& peer) {
-             if (peer == "*" || peer.starts_with('$') || Prefix::parse(peer))
-               return peer == "*" || std::ranges::any_of(networks_of(peer), [&](const Prefix& each) {
-                        return each.contains(ip);
-                      });
-             return std::ranges::any_of(members_of(peer), [&](const RowSpec* port) {
-               return std::ranges::count(ips_of(*port), ip) > 0;
-             });
-           });
+  /// Those of an endpoint that is written as addresses.
+  const std::set<Prefix>& networks_of(const std::string& peer) {
+    return networks_.of(peer.starts_with('$') || Prefix::parse(peer) ? peer : "").networks();
   }
 
   /// Looks only at the VIPs that a rule names.
@@ -225,7 +201,8 @@ class GroupWarnings {
     };
     const auto is_allowed = [&](const network::ServiceAddress& backend) {
       return std::ranges::any_of(group.egress, [&](const SecurityRule& other) {
-        return admits_service(other, service.protocol, backend.port) && allows(other, backend.ip);
+        return admits_service(other, service.protocol, backend.port) &&
+               networks_.is_peer_of(other, backend.ip);
       });
     };
     return admits_service(rule, service.protocol, service.outer.port) &&
@@ -279,6 +256,7 @@ class GroupWarnings {
 
   Expansion& to_;
   RoutingDomains domains_;
+  EndpointNetworks networks_;
 
   std::vector<const SecurityGroupSpec*> with_open_dns_;
   std::set<std::string> with_open_egress_;

@@ -99,7 +99,8 @@ bool uses_shorthands(const Desired& desired) {
     return !std::ranges::all_of(router.uplinks,
                                 [](const UplinkSpec& uplink) { return uplink.places.has("bgp"); });
   };
-  return !desired.security_groups.empty() || any(catalog::logical_switch(), has_shorthand_key) ||
+  return !desired.security_groups.empty() || has_rows_to_split(desired) ||
+         any(catalog::logical_switch(), has_shorthand_key) ||
          any(catalog::logical_switch_port(), has_shorthand_key) ||
          any(catalog::logical_router(), has_shorthand_key) ||
          any(catalog::load_balancer(), has_shorthand_key) || any(catalog::load_balancer(), names_ports) ||
@@ -112,6 +113,7 @@ void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags
   // Rows are copied on their first change. Copying them now keeps pointers to them valid.
   for (const RowKind* kind : catalog::row_kinds()) desired.rows[kind->name].change();
   Expansion to(desired, diags);
+  split_rows(to);
   const KeptAddresses kept(desired, live);
   const Subnets subnets = expand_subnets(to, kept);
   if (diags.has_errors()) return;
@@ -121,12 +123,11 @@ void expand_shorthands(Desired& desired, const LiveAddresses& live, Diags& diags
   const MonitorAddresses monitors = expand_port_addresses(to, subnets, kept);
   const std::vector<SharedAddress> shared = check_shared_addresses(to);
   if (diags.has_errors()) return;
-  expand_dns_names(to);
   expand_rate_limits(to);
   expand_peers(to);
   expand_floating_ips(to);
   expand_forwards(to);
-  expand_load_balancers(to, monitors);
+  expand_dns_names(to, expand_load_balancers(to, monitors));
   to.next_step();
   expand_security_rules(to, shared);
   if (!diags.has_errors()) check_security_groups(to);

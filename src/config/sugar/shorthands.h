@@ -53,6 +53,9 @@ using Subnets = std::map<std::string, std::vector<Subnet>>;
 /// The source addresses of health checks, each with the length of its subnet, by switch.
 using MonitorAddresses = std::map<std::string, std::vector<Prefix>>;
 
+/// The load balancers with `dns-name`, by the switches in whose domains they have it.
+using NamedBalancers = std::map<std::string, std::vector<const RowSpec*>>;
+
 /// The backends of load balancers with `health-check`. Port groups must have their members.
 struct CheckedBackends {
   std::set<std::string> switches;  ///< of those that are written as ports
@@ -63,17 +66,27 @@ CheckedBackends checked_backends(Desired& desired);
 /// False if the expansion is certain to allocate no address, to a port or to a health check.
 bool may_allocate_addresses(const Desired& desired);
 
+bool has_rows_to_split(const Desired& desired);
+/// Reports the rules that a file cannot add to a group. `members` are the keys of the group's ports.
+void check_added_rules(Expansion& to, const SecurityGroupSpec& group,
+                       const std::vector<std::string>& members);
+/// Filters the networks in `outbound` of a router's uplink. `inside` are the sources that no packet from
+/// outside has.
+void admit_only_replies(Expansion& to, const RowSpec& router, const std::vector<const network::Link*>& links,
+                        const std::set<Prefix>& inside);
+
 // The steps of expand_shorthands(), in its order.
 bool check_peering_limit(const Desired& desired, Diags& diags);
+void split_rows(Expansion& to);
 Subnets expand_subnets(Expansion& to, const KeptAddresses& kept);
 void expand_group_members(Expansion& to);
 MonitorAddresses expand_port_addresses(Expansion& to, const Subnets& subnets, const KeptAddresses& kept);
-void expand_dns_names(Expansion& to);
 void expand_rate_limits(Expansion& to);
 void expand_peers(Expansion& to);
 void expand_floating_ips(Expansion& to);
 void expand_forwards(Expansion& to);
-void expand_load_balancers(Expansion& to, const MonitorAddresses& monitors);
+NamedBalancers expand_load_balancers(Expansion& to, const MonitorAddresses& monitors);
+void expand_dns_names(Expansion& to, const NamedBalancers& balancers);
 /// Takes the load balancers of a router with a gateway off the switches whose routed TCP they would break.
 void spare_routed_vlans(Expansion& to);
 void expand_security_rules(Expansion& to, const std::vector<SharedAddress>& shared);

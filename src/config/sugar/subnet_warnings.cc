@@ -4,8 +4,10 @@
 #include <optional>
 #include <string>
 #include <tuple>
+#include <vector>
 
 #include "base/diag.h"
+#include "base/text.h"
 #include "base/version.h"
 #include "catalog/catalog.h"
 #include "config/sugar/expand.h"
@@ -41,6 +43,32 @@ void warn_without_resolver(Expansion& to, const RowSpec& on) {
                       on.name))
       .help = fmt::format("set `{}` on the switch, or dns = false if its guests need no names",
                           has_gateway ? "dns-servers" : "router");
+}
+
+/// True if guests that can reach the outside are offered only the gateway as their resolver.
+bool lacks_outside_resolver(Expansion& to, const RowSpec& on) {
+  const network::Row& row = to.model().at(on);
+  const auto has_uplink = [](const network::Link& link) { return !link.router().spec()->uplinks.empty(); };
+  return !on.texts("subnet").empty() && !on.places.has("dns-servers") && !network::has_resolver_option(row) &&
+         std::ranges::any_of(to.model().links_of(row), has_uplink) &&
+         !std::ranges::all_of(to.desired().rows_in(on, catalog::logical_switch_port()), &RowSpec::generated);
+}
+
+void warn_without_outside_resolver(Expansion& to) {
+  std::vector<const RowSpec*> switches;
+  for (const auto& [name, on] : to.desired().rows_of(catalog::logical_switch()))
+    if (on.flag("dhcp") && on.flag("dns") && lacks_outside_resolver(to, on)) switches.push_back(&on);
+  if (switches.empty()) return;
+  Diag& diag = to.diags().warning("no-outside-resolver", switches.front()->places.at("subnet"),
+                                  fmt::format("switch `{}` is behind an uplink but has no `dns-servers`, so "
+                                              "its guests cannot resolve outside names",
+                                              switches.front()->name));
+  if (switches.size() > 1)
+    diag.notes.push_back({.text = fmt::format("also {}, such as `{}`",
+                                              count_of(switches.size() - 1, "other switch", "other switches"),
+                                              switches[1]->name),
+                          .span = switches[1]->places.at("subnet")});
+  diag.help = "set `dns-servers` on the switch or in [defaults.switch], or dns-servers = [] to keep this";
 }
 
 /// A guest asks for DHCPv6, or forms an address, only after a router advertisement.
@@ -106,6 +134,7 @@ void warn_about_old_dns(const Desired& desired, const std::string& release, Diag
 }
 
 void warn_about_unused_keys(Expansion& to) {
+  warn_without_outside_resolver(to);
   for (const auto& [name, on] : to.desired().rows_of(catalog::logical_switch())) {
     for (const std::string& text : on.texts("dhcp-servers"))
       if (text.contains(':'))

@@ -13,6 +13,7 @@
 #include "base/ip.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "catalog/shorthand_keys.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/shorthands.h"
 #include "config/sugar/wiring.h"
@@ -56,8 +57,7 @@ class SubnetExpansion {
   }
 
   void refuse_keys_that_need_a_subnet() {
-    for (const char* const key : {"router", "gateway", "pool", "dhcp", "dhcp-options", "dhcpv6-options",
-                                  "ipv6-mode", "mtu", "dns-servers"})
+    for (const char* const key : catalog::kKeysOfSubnets)
       if (on_.places.has(key))
         refuse("missing-key", key, fmt::format("switch `{}` has `{}`, but no `subnet`", on_.name, key)).help =
             "add subnet = \"10.0.1.0/24\"";

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cstddef>
 #include <optional>
 #include <set>
@@ -15,7 +16,9 @@
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/decoding/format.h"
+#include "config/sugar/endpoints.h"
 #include "config/sugar/expand.h"
+#include "model/bgp.h"
 #include "model/row.h"
 #include "model/spec.h"
 #include "model/traffic.h"
@@ -105,39 +108,44 @@ void RouterReach::check(const RowSpec& router, const Ip& ip, const Span& place, 
 
 std::optional<std::vector<const RowSpec*>> ports_of(Expansion& to, const std::string& text,
                                                     const Span& place) {
-  const Desired& desired = to.desired();
-  const RowKind& kind = catalog::logical_switch_port();
-  const Selector selector = Selector::parse(text);
-  std::vector<const RowSpec*> ports;
-  if (selector.kind == Selector::Kind::group) {
-    if (const RowSpec* group = desired.find(catalog::port_group(), port_group_name(selector.name))) {
-      // Most members of a group follow each other.
-      const Rows& all = desired.rows_of(kind);
-      auto at = all.end();
-      for (const std::string& key : group->texts("ports")) {
-        if (at != all.end()) ++at;
-        if (at == all.end() || at->first != key) at = all.find(key);
-        ports.push_back(at == all.end() ? nullptr : &at->second);
-      }
-      return ports;
-    }
-  } else if (selector.kind == Selector::Kind::whole_switch) {
-    if (const RowSpec* on = desired.find(catalog::logical_switch(), selector.name)) {
-      ports = desired.rows_in(*on, kind);
-      std::erase_if(ports, [](const RowSpec* port) { return !port->text("type").empty(); });
-      return ports;
-    }
-  } else if (const RowSpec* port = desired.find(kind, text)) {
-    ports.push_back(port);
-    return ports;
-  }
-  report_undefined_ports(to, text, place);
-  return std::nullopt;
+  auto ports = find_ports(to.desired(), text);
+  if (!ports) report_undefined_ports(to, text, place);
+  return ports;
 }
 
 std::string port_group_name(std::string security_group) {
   std::ranges::replace(security_group, '-', '_');
   return security_group;
+}
+
+std::string set_name_for(std::string_view prefix, const std::string& label, const Desired& desired) {
+  std::string name = port_group_name(label);
+  const bool is_valid =
+      std::ranges::all_of(name, [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '.'; });
+  name.insert(0, prefix);
+  return is_valid && desired.find(catalog::address_set(), name) == nullptr
+             ? name
+             : fmt::format("{}{:08x}", prefix, stable_number(label));
+}
+
+network::PeerAddresses as_peers(const PrefixSet& networks) {
+  network::PeerAddresses peers;
+  for (const Prefix& network : networks.networks()) peers.add(network.address.v6, network.text());
+  return peers;
+}
+
+network::PeerAddresses add_address_sets(Expansion& to, const std::string& name, const PrefixSet& networks) {
+  network::PeerAddresses sets;
+  for (const bool v6 : {false, true}) {
+    std::vector<std::string> entries;
+    for (const Prefix& network : networks.networks())
+      if (network.address.v6 == v6) entries.push_back(network.text());
+    if (entries.empty()) continue;
+    const std::string key = v6 ? name + kIp6SetSuffix : name;
+    to.add(catalog::address_set(), key, {{"addresses", std::move(entries)}});
+    sets.add(v6, '$' + key);
+  }
+  return sets;
 }
 
 std::string as_key_part(std::string text) {

@@ -16,6 +16,7 @@
 #include "network/gateways.h"
 #include "network/ports.h"
 #include "network/recipes/match_text.h"
+#include "network/recipes/security_acls.h"
 #include "network/translations.h"
 
 /// Queries and text that several shorthands need.
@@ -56,13 +57,22 @@ class RouterReach {
 /// The external addresses of NAT rules, floating IPs and uplinks.
 std::set<Ip> nat_addresses(const Desired& desired);
 
-/// The ports that `@group`, `switch/*` or `switch/port` names. If it names nothing that is defined, this
-/// reports an error at `place` and returns nothing.
+/// Like find_ports(), but reports an endpoint that is not defined at `place`.
 std::optional<std::vector<const RowSpec*>> ports_of(Expansion& to, const std::string& text,
                                                     const Span& place);
 
 /// The name of the port group of a security group. OVN allows no hyphen in it.
 std::string port_group_name(std::string security_group);
+
+/// Ends the name of the row with the IPv6 addresses of an address set that has both IP versions.
+inline constexpr const char* kIp6SetSuffix = ".ip6";
+/// Starts the name of the address set for `outside` in rules.
+inline constexpr std::string_view kOutsideSet = "outside.";
+/// An unused name for the address set that belongs to `label`. OVN allows only letters, digits, `_` and `.`.
+std::string set_name_for(std::string_view prefix, const std::string& label, const Desired& desired);
+network::PeerAddresses as_peers(const PrefixSet& networks);
+/// Adds an address set for each IP version of the networks, and returns their names as peers.
+network::PeerAddresses add_address_sets(Expansion& to, const std::string& name, const PrefixSet& networks);
 
 /// Text as part of a row's key, which cannot contain a slash.
 std::string as_key_part(std::string text);

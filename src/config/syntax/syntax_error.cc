@@ -105,7 +105,24 @@ const Entry* find(const Value& root, const std::vector<std::string>& path) {
 std::string last_quoted(const std::string& message) {
   const std::size_t last = message.rfind('\'');
   const std::size_t first = last == std::string::npos || last == 0 ? last : message.rfind('\'', last - 1);
-  return first == std::string::npos ? "this" : message.substr(first + 1, last - first - 1);
+  return first == std::string::npos ? "" : message.substr(first + 1, last - first - 1);
+}
+
+/// TOML cannot add to a value in braces or brackets from a later line.
+std::optional<Diag> added_to_closed_value(const SyntaxError& error, std::vector<std::string> path) {
+  for (; !path.empty(); path.pop_back()) {
+    const Entry* entry = find(*error.before, path);
+    if (entry == nullptr) continue;
+    const bool is_array = entry->value.is(Value::Type::array);
+    if (!is_array && !entry->value.in_braces) return std::nullopt;
+    Diag diag = fatal_error("duplicate-definition", error.span,
+                            fmt::format("{} is already written in full, so this line cannot add to it",
+                                        in_backticks(join(path, "."))));
+    diag.notes.push_back({.text = "first defined here", .span = entry->place()});
+    diag.help = is_array ? "put the entry inside those brackets" : "put the key inside those braces";
+    return diag;
+  }
+  return std::nullopt;
 }
 
 Diag defined_twice(const SyntaxError& error) {
@@ -113,7 +130,10 @@ Diag defined_twice(const SyntaxError& error) {
   const std::string_view line = line_at(error.text, error.span.line);
   const bool header = trim(line).starts_with('[');
   const std::string name = last_quoted(error.message);
-  if (!header && name != path.back() && !name.ends_with('.' + path.back()))  // within `{ … }`
+  if (error.before && (name.empty() || trim(line).starts_with("[[")))
+    if (std::optional<Diag> diag = added_to_closed_value(error, path)) return *std::move(diag);
+  if (!header && !name.empty() && name != path.back() &&
+      !name.ends_with('.' + path.back()))  // within `{ … }`
     return fatal_error("duplicate-definition", error.span,
                        fmt::format("{} is defined twice", in_backticks(name)));
   Diag diag = fatal_error(

@@ -25,6 +25,10 @@ Value split_off(Value& table, std::string_view key) {
   return part;
 }
 
+bool starts_together(const Span& one, const Span& other) {
+  return one.file == other.file && one.line == other.line && one.column == other.column;
+}
+
 bool same_content(const Value& one, const Value& other) {
   const auto same_entry = [](const Entry& left, const Entry& right) {
     return left.key == right.key && same_content(left.value, right.value);

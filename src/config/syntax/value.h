@@ -19,6 +19,10 @@ struct Value {
   /// `unreadable` stands for a value that is no TOML, of which something was said.
   enum class Type { string, integer, floating, boolean, datetime, array, table, unreadable };
 
+  /// How a named table is defined: by its own table, by a range, or by a range and a table that overrides it.
+  /// The values that such a table sets are marked as `both` too.
+  enum class Origin : std::uint8_t { own, range, both };
+
   Type type = Type::table;
   Span span;
   std::string text;             ///< of a string; of a floating point number, date or time, in its normal form
@@ -26,8 +30,10 @@ struct Value {
   bool boolean = false;         ///< of a boolean
   bool in_braces = false;       ///< a table written as `{ … }`
   bool is_placeholder = false;  ///< a string of a range that was exactly `{n}` or `{n+10}`
-  std::vector<Value> items;     ///< of an array
-  std::vector<Entry> entries;   ///< of a table, in the order of the file
+  Origin origin = Origin::own;
+  int member_number = 0;       ///< of a table that a range defines
+  std::vector<Value> items;    ///< of an array
+  std::vector<Entry> entries;  ///< of a table, in the order of the file
 
   bool is(Type wanted) const { return type == wanted; }
   /// The entry of a table with this key, or null.
@@ -50,6 +56,10 @@ struct Entry {
 
 /// Removes a key from the table, and returns a table that has only this key, or none if it was missing.
 Value split_off(Value& table, std::string_view key);
+
+/// True if two places start at the same character. A table and its first array do if only the header of that
+/// array, such as `[[a.b]]`, defines the table.
+bool starts_together(const Span& one, const Span& other);
 
 /// Do they hold the same, in the same order? Places do not count.
 bool same_content(const Value& one, const Value& other);

@@ -45,6 +45,11 @@ struct MemberText {
   std::string operator()(Services services) const {
     return services.automatic ? toml_string("auto") : toml_strings(services.list);
   }
+  std::string operator()(IcmpTypes icmp) const {
+    std::vector<std::string> types;
+    for (const IcmpType& type : icmp.types) types.push_back(type.text);
+    return types.empty() ? (*this)(icmp.on) : toml_strings(types);
+  }
   std::string operator()(UtcTime time) const { return toml_string(time.text); }
   std::string operator()(CommaList texts) const { return toml_strings(texts.list); }
   std::string operator()(FreeText /*not_kept*/) const { return ""; }

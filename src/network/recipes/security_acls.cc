@@ -41,8 +41,10 @@ RuleServices::RuleServices(const SecurityRule& rule) {
   add_ports("udp", rule.udp);
   add_ports("sctp", rule.sctp);
   if (rule.icmp) {
-    terms.emplace_back("icmp");
-    words.emplace_back("icmp");
+    if (rule.icmp_types.empty()) terms.emplace_back("icmp");
+    add_icmp_types("icmp4", rule.icmp_types, &IcmpType::v4);
+    add_icmp_types("icmp6", rule.icmp_types, &IcmpType::v6);
+    words.push_back(icmp_text(rule.icmp_types, ':'));
   }
   if (rule.protocol) {
     terms.push_back(fmt::format("ip.proto == {}", *rule.protocol));
@@ -64,6 +66,15 @@ void RuleServices::add_ports(const char* protocol, const std::vector<PortRange>&
   }
   if (!singles.empty()) terms.push_back(fmt::format("{}.dst == {}", protocol, match_set(singles)));
   if (!texts.empty()) words.push_back(fmt::format("{}:{}", protocol, join(texts, ",")));
+}
+
+void RuleServices::add_icmp_types(const char* protocol, const std::vector<IcmpType>& types,
+                                  std::optional<int> IcmpType::* version) {
+  std::set<std::string> numbers;
+  for (const IcmpType& type : types)
+    if (const std::optional<int>& number = type.*version) numbers.insert(std::to_string(*number));
+  if (!numbers.empty())
+    terms.push_back(fmt::format("{}.type == {}", protocol, match_set({numbers.begin(), numbers.end()})));
 }
 
 bool admits_service(const SecurityRule& rule, Protocol protocol, int port) {

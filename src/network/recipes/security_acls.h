@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -58,6 +59,8 @@ struct RuleServices {
 
  private:
   void add_ports(const char* protocol, const std::vector<PortRange>& ranges);
+  void add_icmp_types(const char* protocol, const std::vector<IcmpType>& types,
+                      std::optional<int> IcmpType::* version);
 };
 
 /// True if the rule allows this protocol and port to its peers. A port of 0 stands for any service.

@@ -115,7 +115,8 @@ class RowReview {
   }
 
  private:
-  /// A new uplink is one change, not one for each of its rows. So is the first BGP link of a node.
+  /// A new uplink is one change, not one for each of its rows. So are its first `outbound`, and the first BGP
+  /// link of a node.
   void add_uplinks() {
     for (const Change& port : review_.changes_of(catalog::logical_router_port().name)) {
       if (port.verb != Verb::create || port.id.own_name() != "uplink") continue;
@@ -127,6 +128,12 @@ class RowReview {
       review_.add("router " + router->name, "uplink", uplink.places.self).after = {
           inline_table(written_values(uplink))};
     }
+    for (const auto& [name, router] : desired_.rows_of(catalog::logical_router()))
+      for (const UplinkSpec& uplink : router.uplinks)
+        if (const Span& place = uplink.places.at("outbound");
+            review_.verb_of(catalog::switch_acl(), "uplink." + name + "/inbound.replies") == Verb::create &&
+            summaries_.emplace(place, review_.found.size()).second)
+          review_.add("router " + name, "uplink.outbound", place).after = uplink.outbound;
     for (const auto& [name, node] : desired_.nodes)
       if (review_.verb_of(catalog::logical_router(), "bgp." + name) == Verb::create &&
           !node.bgp.interfaces.empty()) {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -11,6 +12,7 @@
 #include <vector>
 
 #include "base/ip.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/toml_string.h"
 #include "catalog/catalog.h"
@@ -78,11 +80,27 @@ bool read_ports(const match::Leaf& leaf, const std::string& protocol, std::vecto
   return true;
 }
 
+/// Names the types whose numbers are all there.
+std::vector<IcmpType> icmp_types_of(std::set<int> v4, std::set<int> v6) {
+  std::vector<IcmpType> types;
+  for (const IcmpType& type : IcmpType::named()) {
+    if ((type.v4 && !v4.contains(*type.v4)) || (type.v6 && !v6.contains(*type.v6))) continue;
+    types.push_back(type);
+    v4.erase(type.v4.value_or(-1));
+    v6.erase(type.v6.value_or(-1));
+  }
+  for (const int number : v4) types.push_back({std::to_string(number), number, {}});
+  for (const int number : v6) types.push_back({std::to_string(number), {}, number});
+  return types;
+}
+
 /// The rule with the constants of the match as its peers.
 std::optional<SecurityRule> rule_of_match(const std::string& text) {
   const match::Parsed parsed = match::parse(text);
   if (!parsed.expression) return std::nullopt;
   SecurityRule rule;
+  std::set<int> icmp4;
+  std::set<int> icmp6;
   std::size_t port_tests = 0;  // The second one starts the term for a backend's connections to itself.
   for (const match::Leaf& leaf : match::leaves(*parsed.expression)) {
     if (leaf.negated || leaf.op == match::Operator::not_equal) return std::nullopt;
@@ -95,6 +113,10 @@ std::optional<SecurityRule> rule_of_match(const std::string& text) {
         if (port_tests < 2) rule.peers.emplace_back(constant.range.in(text));
     } else if (leaf.field == "icmp") {
       rule.icmp = true;
+    } else if (leaf.field == "icmp4.type" || leaf.field == "icmp6.type") {
+      rule.icmp = true;
+      for (const match::Constant& constant : leaf.constants)
+        (leaf.field == "icmp4.type" ? icmp4 : icmp6).insert(static_cast<int>(constant.number()));
     } else if (leaf.field == "ip.proto" && leaf.constants.size() == 1) {
       rule.protocol = static_cast<int>(leaf.constants.front().number());
     } else if (leaf.field != "ip" && !read_ports(leaf, "tcp", rule.tcp) &&
@@ -103,6 +125,7 @@ std::optional<SecurityRule> rule_of_match(const std::string& text) {
     }
   }
   for (std::vector<PortRange>* ranges : {&rule.tcp, &rule.udp, &rule.sctp}) std::ranges::sort(*ranges);
+  rule.icmp_types = icmp_types_of(std::move(icmp4), std::move(icmp6));
   return rule;
 }
 
@@ -119,6 +142,7 @@ std::string rule_text(std::string_view side, const SecurityRule& rule, Quotes qu
   std::vector<std::string> entries;
   if (!rule.peers.empty())
     entries.push_back((side == "ingress" ? "from = " : "to = ") + strings_text(rule.peers, quotes));
+  if (!rule.except.empty()) entries.push_back("except = " + strings_text(rule.except, quotes));
   for (const auto& [key, ranges] :
        {std::pair("tcp = ", &rule.tcp), std::pair("udp = ", &rule.udp), std::pair("sctp = ", &rule.sctp)}) {
     std::vector<std::string> ports;
@@ -126,7 +150,10 @@ std::string rule_text(std::string_view side, const SecurityRule& rule, Quotes qu
       ports.push_back(range.size() == 1 ? range.text() : toml_string(range.text()));
     if (!ports.empty()) entries.push_back(key + one_or_list(ports));
   }
-  if (rule.icmp) entries.emplace_back("icmp = true");
+  std::vector<std::string> types;
+  for (const IcmpType& type : rule.icmp_types)
+    types.push_back(number_in<int>(type.text) ? type.text : toml_string(type.text));
+  if (rule.icmp) entries.push_back("icmp = " + (types.empty() ? "true" : one_or_list(types)));
   if (rule.protocol) entries.push_back("protocol = " + std::to_string(*rule.protocol));
   if (rule.log) entries.emplace_back("log = true");
   return entries.empty() ? "{}" : "{ " + join(entries, ", ") + " }";
@@ -152,6 +179,7 @@ WrittenValues written_values(const UplinkSpec& uplink) {
   if (!uplink.gateways.empty()) values["gateway"] = strings_text(uplink.gateways);
   if (uplink.snat != "none") values["snat"] = toml_string(uplink.snat);
   if (!uplink.inbound.empty()) values["inbound"] = strings_text(uplink.inbound);
+  if (!uplink.outbound.empty()) values["outbound"] = strings_text(uplink.outbound);
   if (!uplink.source_check) values["source-check"] = "false";
   return values;
 }
@@ -176,15 +204,23 @@ std::optional<SecurityRule> RuleReader::read(const SecurityGroupSpec& group, std
   std::optional<SecurityRule> rule = rule_of_match(acl.text("match"));
   if (!rule) return std::nullopt;
   rule->log = acl.flag("log");
-  const std::string_view label = name.starts_with("ingress") ? ".from:" : ".to:";
-  const std::size_t at = name.find(label);
-  if (is_hashed_name(name) || at == std::string_view::npos) {
+  const auto listed_after = [&](std::string_view label) {
+    const std::size_t at = name.find(label);
+    if (at == std::string_view::npos) return std::vector<std::string>();
+    const std::string_view list = name.substr(at + label.size());
+    std::vector<std::string> peers = split(list.substr(0, list.find(".except:")), ',');
+    for (std::string& peer : peers) peer = with_slash(peer);
+    return peers;
+  };
+  std::vector<std::string> peers = listed_after(name.starts_with("ingress") ? ".from:" : ".to:");
+  std::vector<std::string> except = listed_after(".except:");
+  if (is_hashed_name(name) || (peers.empty() && except.empty()) ||
+      std::ranges::count(peers, "") + std::ranges::count(except, "") > 0) {
     rule->peers = named_peers(group, name, rule->peers);
     return rule;
   }
-  std::vector<std::string> peers = split(name.substr(at + label.size()), ',');
-  for (std::string& peer : peers) peer = with_slash(peer);
-  rule->peers = std::ranges::count(peers, "") == 0 ? peers : named_peers(group, name, rule->peers);
+  rule->peers = std::move(peers);
+  rule->except = std::move(except);
   return rule;
 }
 
@@ -203,6 +239,10 @@ std::string RuleReader::with_slash(const std::string& peer) const {
 }
 
 std::string RuleReader::peer_of_set(const std::string& name) const {
+  if (const RowSpec* row = desired_.find(catalog::address_set(), name); row == nullptr || row->generated) {
+    if (name.starts_with(config::kOutsideSet)) return std::string(kOutsideEndpoint);
+    if (name.ends_with(config::kIp6SetSuffix)) return '$' + name.substr(0, name.rfind('.'));
+  }
   const std::optional<match::GroupSet> set = match::group_set_named(name);
   if (!set || desired_.find(catalog::address_set(), name) != nullptr) return '$' + name;
   const SecurityGroupSpec* group = group_of(set->group);
