@@ -11,7 +11,7 @@ setup() {
   cp -r "$root/examples/company/modules" .
   sed -i "s/^nodes = .*/nodes = [\"$(ovn-sbctl --bare --columns=name list Chassis)\"]/" modules/tenant.toml
   sed -i '/^\[\[checks/,$d' modules/*.toml # they would run after each apply
-  { sed 's/01-20/01-02/' "$root/examples/company/production.toml"; northbound "$OVN_NB_DB"; } > "$file"
+  { sed 's/01-20/01-02/; /^# Exceptions/,$d' "$root/examples/company/production.toml"; northbound "$OVN_NB_DB"; } > "$file"
 }
 
 # The tables of tenant NUMBER, without a module.
@@ -81,4 +81,18 @@ identities() { ovn-nbctl --bare --columns=_uuid,addresses list Logical_Switch_Po
   sed 's/"@${name}-web", tcp = 8080/"@${name}-web", tcp = 8081/' "$root/examples/company/modules/tenant.toml" > modules/tenant.toml
   run -1 kiln test --ovn 25.03 --check @t02-web
   shows "modules/tenant.toml:* in t02)*dropped by ACL*modules/*.toml:* in [ts]"
+}
+
+@test "an exception for one tenant changes only that tenant, and the plan names its line" {
+  apply
+  sed -n '/^# Exceptions/,$ { s/t03/t01/; s/t07/t02/; p }' "$root/examples/company/production.toml" >> "$file"
+  [ "$(kiln plan --json | jq -r '.changes[] | select(.verb == "create") | .resource' | sort | xargs)" = \
+    "$(echo acl/t02_app/ingress.tcp:8081.from:shared_metrics logical-switch-port/t01-web/web{4..8})" ]
+  line=$(grep -n '^\[\[security-groups' "$file" | cut -d: -f1)
+  run -0 kiln plan
+  shows "security group t02-app*tcp = 8081*kiln.toml:$line"
+  run -0 kiln trace --ovn 25.03 shared/metrics t02-app/app1 tcp/8081
+  shows "allowed by ACL*kiln.toml:$line"
+  apply
+  assert_converged
 }
