@@ -10,13 +10,13 @@
 #include "model/fact.h"
 #include "model/finding.h"
 #include "model/id.h"
+#include "model/look.h"
 #include "model/spec.h"
 #include "ovsdb/value.h"
 #include "resources/context.h"
 #include "resources/ids.h"
 #include "resources/nb/rows.h"
 #include "resources/ovs/rows.h"
-#include "resources/ovs/stopped_guests.h"
 
 namespace kiln::health {
 namespace {
@@ -41,7 +41,9 @@ bool explains_down_port(const Finding& trouble, const WorkloadSpec& workload) {
 /// The port that the workload should have bound, or null.
 const network::Row* expected_port(const resources::Context& context, const WorkloadSpec& workload) {
   const network::Model& model = resources::live_model(context);
-  if (resources::lacks_attached_interface(workload, context.facts)) return nullptr;
+  if (const auto* host = context.facts.seen<HostSeen>(workload.node, HostLook{});
+      host != nullptr && !workload.has_namespace())
+    if (const LinkSeen* link = host->find_link(workload.attach); link == nullptr || !link->up) return nullptr;
   if (!workload.iface_id.empty())
     return workload.has_namespace() ? nullptr
                                     : model.named(catalog::logical_switch_port(), workload.iface_id);

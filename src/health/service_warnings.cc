@@ -98,10 +98,11 @@ std::vector<Finding> guest_warnings(const resources::Context& context) {
   std::vector<Finding> warnings;
   for (const auto& [name, why] : resources::stopped_guests(context.desired, context.facts)) {
     const WorkloadSpec& workload = context.desired.workloads.at(name);
-    warnings.push_back(
-        {resources::workload_id(name), workload.node, fmt::format("workload {} is down: {}", name, why),
-         "start the guest and bring its interface up, then run `kiln apply`; or correct `attach`",
-         Passing::by_hand, workload.places.at("attach")});
+    warnings.push_back({resources::workload_id(name), workload.node,
+                        fmt::format("workload {} is down: {}", name, why),
+                        "start the guest and bring its interface up, or correct `attach`; if it stays down, "
+                        "run `kiln apply`",
+                        Passing::by_hand, workload.places.at("attach")});
   }
   return warnings;
 }

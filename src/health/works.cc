@@ -97,7 +97,9 @@ class Judge {
         const std::string error = column(row, "error").as_string().value_or("");
         if (error.empty() && column(row, "ofport").as_integer() != -1) continue;
         // The guest has stopped.
-        if (column(row, "external_ids").at(kLinkTypeKey) == kAttached && !host.find_link(name)) continue;
+        if (const LinkSeen* link = host.find_link(name);
+            column(row, "external_ids").at(kLinkTypeKey) == kAttached && (!link || !link->up))
+          continue;
         add(*owner, node.name,
             "Open vSwitch has no port for interface " + name + (error.empty() ? "" : ": " + error),
             mend_of(node, name));

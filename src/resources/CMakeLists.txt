@@ -14,10 +14,10 @@ kiln_layer(resources RANK 5
     host/mark.cc host/modes.cc host/openvswitch_package.cc host/own_certificate.cc host/package_files.cc
     host/host_releases.cc host/packages.cc host/tls_checks.cc host/trust.cc
     nb/api_sequence.cc nb/deployment.cc nb/global_options.cc nb/overlay_networks.cc nb/roster.cc nb/rows.cc
-    ovs/bridge.cc ovs/bridge_ports.cc ovs/bridge_steps.cc ovs/bridge_unit.cc
+    ovs/attach_hook.cc ovs/bridge.cc ovs/bridge_ports.cc ovs/bridge_steps.cc ovs/bridge_unit.cc
     ovs/host_links.cc ovs/chassis.cc
     ovs/chassis_options.cc ovs/cms_options.cc
-    ovs/openvswitch.cc ovs/plugged.cc ovs/port_columns.cc ovs/port_move.cc ovs/reopen_link.cc
+    ovs/openvswitch.cc ovs/plugged.cc ovs/port_columns.cc ovs/port_move.cc
     ovs/shared_list.cc ovs/stopped_guests.cc ovs/unwanted_bridge.cc ovs/unwanted_chassis.cc
     ovs/unwanted_workload.cc ovs/workload.cc ovs/workload_unit.cc
     podman/network_files.cc podman/podman.cc
@@ -40,6 +40,6 @@ kiln_layer(resources RANK 5
     relay/relay_test.cc nb/roster_test.cc nb/deployment_test.cc
     rows/logical_switch_test.cc rows/port_group_test.cc rows/logical_switch_port_test.cc rows/map_keys_test.cc rows/owned_test.cc
   TEST_LINK kiln_health)
-kiln_shell(resources bgp_links)
+kiln_shell(resources attach_hook bgp_links)
 # Only these files need the large JSON header.
 set_source_files_properties(podman/network_files.cc provider/object_name.cc provider/published_settings.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

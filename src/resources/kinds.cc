@@ -17,6 +17,7 @@
 #include "resources/kinds.h"
 #include "resources/nb/global_options.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/attach_hook.h"
 #include "resources/ovs/rows.h"
 #include "resources/paths.h"
 #include "resources/podman/podman.h"
@@ -312,12 +313,21 @@ std::vector<Kind> kinds_by_hand() {
        .what = "A network namespace, or an existing interface, that is connected to a logical switch port.",
        .from = "`[workloads.NAME]`",
        .holds = "Unit `kiln-workload-NAME`, the namespace with its `eth0`; rows of Port and Interface "
-                "`w-NAME` with `external_ids:iface-id`. With `attach`, only the rows. During a move, "
+                "`w-NAME` with `external_ids:iface-id`. With `attach`, only the rows, and "
+                "`external_ids:kiln-attached-INTERFACE` of `br-int`. During a move, "
                 "`options:requested-chassis` and `external_ids:kiln-move` of the logical switch port.",
        .make = make_workloads,
        .marks_on = marks_of_workloads,
        .telling = {"address", "iface-id"},
        .majority = Majority::southbound},
+      {.name = kAttachHookKind,
+       .ids = "attach-hook/NODE",
+       .what = "A script that makes the userspace datapath read an attached interface that was recreated.",
+       .from = "`[workloads.NAME] attach`, on a node with the userspace datapath",
+       .holds = "`/etc/kiln/attach-hook`; units `kiln-attach.socket` and `kiln-attach.service`.",
+       .make = make_attach_hooks,
+       .marks_on = marks_of_attach_hook,
+       .no_loss = any},
       {.name = kPodmanKind,
        .ids = "podman/NODE",
        .what =

@@ -196,6 +196,7 @@ TEST(Kinds, each_makes_resources_of_its_name_and_says_what_they_are) {
   bench.desired.firewall.manage = "nftables";
   bench.desired.provider.nodes = {"centrals"};
   bench.desired.nodes.at("n2").podman.networks = {"ls1"};
+  bench.see("n1", FileLook{"/etc/kiln/attach-hook"}, file(""));
   ClientSpec& incus = bench.desired.clients["incus"];
   incus.name = incus.type = "incus";
   incus.node = "n2";

@@ -17,6 +17,7 @@
 #include "resources/kinds.h"
 #include "resources/nb/roster.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/attach_hook.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/unwanted_bridge.h"
 #include "resources/ovs/unwanted_chassis.h"
@@ -84,7 +85,8 @@ Resources make_known_kinds(const Context& context, const Desired& desired) {
   Resources resources;
   for (const Kind& kind : kinds()) {
     const bool needs_networks = catalog::find_row_kind(kind.name) || kind.name == kWorkloadKind ||
-                                kind.name == kPodmanKind || kind.name == "global-options";
+                                kind.name == kAttachHookKind || kind.name == kPodmanKind ||
+                                kind.name == "global-options";
     if (!needs_networks || desired.network_errors.empty()) kind.make(context, resources);
   }
   return resources;

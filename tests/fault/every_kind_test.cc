@@ -26,6 +26,11 @@ void add_provider(RunInput& desired) {
 /// What brings one of the kinds that are written by hand.
 const std::map<std::string, Edit>& edits() {
   static const std::map<std::string, Edit> kEdits = {
+      {"attach-hook",
+       [](RunInput& desired) {
+         add_workload(desired, "guest", "n2");
+         desired.workloads.at("guest").attach = "tap0";
+       }},
       {"bridge",
        [](RunInput& desired) {
          desired.nodes.at("n2").bridges["br-more"] = {

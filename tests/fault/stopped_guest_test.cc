@@ -41,7 +41,7 @@ class StoppedGuest : public testing::Test {
     EXPECT_THAT(run_again(lab), IsEmpty());
     lab.cluster.settle();
   }
-  void start(const std::string& node = "n2") { lab.cluster.host(node).links["tap0"].seen.name = "tap0"; }
+  void start() { lab.cluster.host("n2").links["tap0"].seen.name = "tap0"; }
   void stop() {
     lab.cluster.host("n2").links.erase("tap0");
     lab.cluster.settle();
@@ -82,12 +82,41 @@ class StoppedGuest : public testing::Test {
   Lab lab{with_guest()};
 };
 
-TEST_F(StoppedGuest, that_never_started_is_a_warning_and_is_attached_once_it_starts) {
+TEST_F(StoppedGuest, that_never_started_is_a_warning_and_has_its_port) {
   EXPECT_THAT(lab.plan().plan.warnings, Contains(HasSubstr("vm2 (tap0 on n2)")));
-  EXPECT_EQ(iface_id(), "no row");
+  EXPECT_EQ(iface_id(), "ls1-vm2");
   EXPECT_EQ(lab.reboot({}), "");
   start();
+  lab.cluster.settle();
+  EXPECT_THAT(lab.remaining(), IsEmpty());
+}
+
+TEST_F(StoppedGuest, gets_its_port_again_when_its_workload_is_removed_and_added) {
+  auto workload = lab.desired.workloads.extract("vm2");
   converge();
+  EXPECT_EQ(iface_id(), "no row");
+  lab.desired.workloads.insert(std::move(workload));
+  converge();
+  EXPECT_EQ(iface_id(), "ls1-vm2");
+}
+
+TEST_F(StoppedGuest, whose_owner_added_the_port_first_gets_none_from_kiln) {
+  auto workload = lab.desired.workloads.extract("vm2");
+  converge();
+  start();
+  add_port("ls1-vm2");
+  lab.desired.workloads.insert(std::move(workload));
+  converge();
+  stop();
+  delete_port();
+  EXPECT_THAT(lab.remaining(), IsEmpty());
+}
+
+TEST_F(StoppedGuest, that_the_hook_has_closed_is_opened_for_the_kernel_datapath) {
+  ASSERT_TRUE(rows().transact({ovsdb::Update{"Interface", {{"name", "==", "tap0"}}, {{"type", "none"}}}},
+                              lab.cluster.random()));
+  converge();
+  EXPECT_EQ(text_in(*rows().find("Interface", "name", "tap0"), "type"), "");
   EXPECT_EQ(iface_id(), "ls1-vm2");
 }
 
@@ -125,13 +154,13 @@ TEST_F(StoppedGuest, gets_another_node_or_interface_without_waiting) {
   lab.desired.workloads.at("vm2").attach = "tap1";
   converge();
   EXPECT_EQ(iface_id(), "no row");
+  EXPECT_NE(rows().find("Interface", "name", "tap1"), nullptr);
   lab.desired.workloads.at("vm2").attach = "tap0";
-  start_attach_and_stop();
+  converge();
+  EXPECT_EQ(iface_id(), "ls1-vm2");
   lab.desired.workloads.at("vm2").node = "n3";
   converge();
   EXPECT_EQ(iface_id(), "no row");
-  start("n3");
-  converge();
   EXPECT_EQ(iface_id("n3"), "ls1-vm2");
 }
 

@@ -92,17 +92,15 @@ vm_is_down() { # WHY
     'port = "ls1/guest"' 'attach = "tap0"' 'ip = "172.16.255.44/24"' '[[checks]]' 'ping = { from = "vm1", to = "guest" }' >> "$file"
   vm_is_down "does not exist"
   vm_starts
-  run -0 apply
-  shows "2 checks passed"
+  eventually 60 ping_works n1 vm1 172.16.255.44
+  run -0 kiln verify "$file"
 
   # The port stays in Open vSwitch, and a plan from before gives it a new iface-id.
   sed -i 's/^\[switches.ls1.ports.guest\]$/&\nname = "guest"/' "$file"
   run -0 kiln plan "$file" -o rename.plan
   vm_stops
   run -0 kiln apply rename.plan --auto-approve
-  # The userspace datapath keeps the port of a missing link. Make it report an error, as the kernel's does.
-  on n3 sh -c 'ovs-vsctl set Interface tap0 type=none; ovs-vsctl set Interface tap0 type=system'
-  [ "$(on n3 ovs-vsctl get Interface tap0 ofport)" = -1 ]
+  on n3 ovs-vsctl --timeout=60 wait-until Interface tap0 ofport=-1
   vm_is_down "does not exist"
   run -0 kiln status "$file"
   shows "warning: workload/guest on n?: workload guest is down"
@@ -113,11 +111,23 @@ vm_is_down() { # WHY
   vm_starts
   eventually 60 ping_works n1 vm1 172.16.255.44
 
-  # The userspace datapath does not notice a restart.
+  # The userspace datapath notices a restart only through the hook.
+  on n3 systemctl stop kiln-attach.socket
   vm_stops
   vm_starts
+  ping_fails n1 vm1 172.16.255.44
   run -0 apply
-  shows "reopen interface tap0*2 checks passed"
+  shows "hook that reopens*2 checks passed"
+  [ "$(on n3 ip netns exec guest ethtool -k eth0 | grep ^tx-checksumming)" = "tx-checksumming: off" ]
+
+  # The link is recreated faster than the hook runs, and is down at first.
+  on n3 sh -ec 'for _ in $(seq 20); do
+    ip link delete tap0; ip link add tap0 type veth peer name eth0 netns guest address 02:ac:10:ff:00:44; done
+    ip -n guest link set eth0 up; ip -n guest address add 172.16.255.44/24 dev eth0'
+  on n3 ovs-vsctl --timeout=60 wait-until Interface tap0 ofport=-1
+  vm_is_down "is down"
+  on n3 ip link set tap0 up
+  eventually 60 ping_works n1 vm1 172.16.255.44
   on n3 ip -n guest link set eth0 down
   vm_is_down "has no carrier"
 
@@ -132,6 +142,7 @@ vm_is_down() { # WHY
   vm_stops
   on n3 ovs-vsctl del-port tap0
   run -0 kiln apply kiln.toml --auto-approve
+  run ! on n3 systemctl cat kiln-attach.socket
 }
 
 # pinging_fast: 50 times a second from vm1 to vm2, until `lost` says how many had no answer.

@@ -22,6 +22,7 @@ NOT_STORED = {
     # A key of routers whose value is only changed, and never read.
     "kiln-recompute",
     # Files that are generated from the configuration.
+    "/etc/kiln/attach-hook",
     "/etc/kiln/firewall", "/etc/kiln/log-", "/etc/kiln/ovn", "/etc/kiln/ovn-controller", "/etc/kiln/ovn-nb", "/etc/kiln/ovn-northd",
     # Empty lock files.
     "/run/kiln/action", "/run/kiln/copies", "/run/kiln/guard",
@@ -29,6 +30,7 @@ NOT_STORED = {
 VERSION = re.compile(r'\b(k\w*(?:Format|Version|CurrentDefaults)) *[={] *"?(?:kiln)?(\d+(?:\.\d+)?)')
 # Each constant, and words from the first cell of its row.
 VERSIONED = {
+    "kAttachmentFormat": "attached interfaces",
     "kCheckRecordFormat": "results of the checks", "kCurrentDefaults": "defaults of the shorthands", "kFormat": "[backup]",
     "kJournalFormat": "[journal]", "kLeftFormat": "lock", "kLoadedFormat": "have loaded", "kPatchRecordVersion": "patch ids",
     "kPinsVersion": "[pins]", "kPlanFormat": "saved plan", "kPortsFileFormat": "ports of podman",

@@ -179,6 +179,9 @@ Result<> launch_daemon(FakeHost& host, const std::string& name, FakeUnit& unit, 
   if (name == "kiln-podman.service" && !host.exists("/usr/local/libexec/netavark/kiln"))
     return fail(ErrorCode::failed, "the plug-in is missing");
   if (name == "kiln-podman.service") return {};
+  if (name == "kiln-attach.service" && !host.exists("/etc/kiln/attach-hook"))
+    return fail(ErrorCode::failed, "the script is missing");
+  if (name == "kiln-attach.service") return {};
   if (name == "kiln-provider.service") {
     unit.command_line = provider_digests(host);
     return {};

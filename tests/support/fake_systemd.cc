@@ -25,6 +25,7 @@ bool is_bound_to_switch(const FakeHost& host, const std::string& unit) {
 Units required_by(const FakeHost& host, const std::string& unit) {
   if (unit == "openvswitch-switch.service") return {"ovsdb-server.service", "ovs-vswitchd.service"};
   if (unit == "ovs-vswitchd.service") return {"ovsdb-server.service"};
+  if (unit == "kiln-attach.service") return {"kiln-attach.socket"};
   if (is_bound_to_switch(host, unit)) return {"ovs-vswitchd.service"};
   return {};
 }
@@ -133,7 +134,8 @@ void reload_daemon(FakeHost& host) {
   for (const auto& [path, file] : host.files) {
     const std::string folder = "/etc/systemd/system/";
     const std::string name = path.starts_with(folder) ? path.substr(folder.size()) : "";
-    if (name.ends_with(".service") && name.find('/') == std::string::npos) host.units[name];
+    if ((name.ends_with(".service") || name.ends_with(".socket")) && name.find('/') == std::string::npos)
+      host.units[name];
   }
   for (auto& [name, unit] : host.units) unit.loaded = definition_of(host, name);
   std::erase_if(host.units, [](const auto& entry) {

@@ -391,6 +391,7 @@ struct GateJudge {
     if (!seen) return not_seen(host, HostLook{}, facts, "the host does not report its links");
     const LinkSeen* link = seen->find_link(wait.link);
     if (!link) return holds("the link is gone");
+    if (wait.open && !link->up) return holds("the link is down");
     if (wait.open) return link->promiscuous ? holds("open") : not_yet("not open");
     const auto* rows = facts.seen<RowsSeen>(host, interfaces_look());
     if (!rows) return not_seen(host, interfaces_look(), facts, "the database does not exist");

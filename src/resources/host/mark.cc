@@ -11,6 +11,7 @@
 #include "resources/kinds.h"
 #include "resources/nb/deployment.h"
 #include "resources/nb/roster.h"
+#include "resources/ovs/attach_hook.h"
 #include "resources/paths.h"
 #include "resources/podman/podman.h"
 #include "resources/provider/provider.h"
@@ -93,7 +94,8 @@ Removal unwanted_mark(const NodeSpec& node, const FileSeen* file) {
   const std::string reason = "the host's ownership mark is removed last";
   std::vector<Need> needs{{trust_id(host), reason},         {packages_id(host), reason},
                           {openvswitch_id(host), reason},   {podman_id(host), reason},
-                          {provider_user_id(host), reason}, {vrf_id(host), reason}};
+                          {provider_user_id(host), reason}, {vrf_id(host), reason},
+                          {attach_hook_id(host), reason}};
   return {.id = mark_id(host),
           .host = host,
           .span = place_of_services(node),

@@ -3,12 +3,18 @@
 #include <string>
 
 #include "model/fact.h"
+#include "model/id.h"
 #include "model/look.h"
 #include "model/spec.h"
+#include "ovsdb/operation.h"
+#include "ovsdb/value.h"
 #include "resources/ovs/rows.h"
 
 namespace kiln::resources {
 namespace {
+
+constexpr const char* kAttachmentKeyPrefix = "kiln-attached-";
+constexpr const char* kAttachmentFormat = "1";  ///< the value of such a key
 
 /// What is wrong with the attached interface, or "".
 std::string state_of_attached(const WorkloadSpec& workload, const Desired& desired, const Facts& facts) {
@@ -33,6 +39,21 @@ bool lacks_attached_interface(const WorkloadSpec& workload, const Facts& facts) 
   if (workload.has_namespace()) return false;
   const auto* host = facts.seen<HostSeen>(workload.node, HostLook{});
   return host != nullptr && host->find_link(workload.attach) == nullptr;
+}
+
+bool is_attachment_recorded(const Facts& facts, const HostName& node, const std::string& link) {
+  const ovsdb::Row* bridge = row_named(facts, node, bridges_look(), kIntegrationBridge);
+  return bridge != nullptr && column(*bridge, "external_ids").at(kAttachmentKeyPrefix + link).has_value();
+}
+
+ovsdb::Mutate record_attachment(const std::string& link) {
+  const ovsdb::Value record = ovsdb::Value::string_map({{kAttachmentKeyPrefix + link, kAttachmentFormat}});
+  return {"Bridge", {{"name", "==", kIntegrationBridge}}, {{"external_ids", "insert", record}}};
+}
+
+ovsdb::Mutate forget_attachment(const std::string& link) {
+  const ovsdb::Value key(kAttachmentKeyPrefix + link);
+  return {"Bridge", {{"name", "==", kIntegrationBridge}}, {{"external_ids", "delete", key}}};
 }
 
 StoppedGuests stopped_guests(const Desired& desired, const Facts& facts) {

@@ -25,6 +25,7 @@
 #include "resources/nb/rows.h"
 #include "resources/ovs/port_move.h"
 #include "resources/ovs/rows.h"
+#include "resources/ovs/stopped_guests.h"
 #include "resources/paths.h"
 #include "resources/resource.h"
 #include "resources/steps.h"
@@ -80,6 +81,8 @@ class UnwantedWorkload : public Resource {
                                     {{"external_ids", "delete", ovsdb::Value("iface-id")}}}}});
     Step remove = make_step(change, kRemoveStep, "delete workload " + left_.name);
     if (has_unit) remove.actions = {RemoveFile{unit_path(unit)}, DaemonReload{}};
+    if (is_attachment_recorded(facts, host(), left_.link))
+      remove.actions.emplace_back(Transact{Database::open_vswitch, {forget_attachment(left_.link)}});
     if (const auto* bridges = facts.seen<RowsSeen>(host(), bridges_look()))
       for (const auto& [uuid, row] : bridges->rows())
         if (std::ranges::count(column(row, "ports").as_uuids(), left_.port) > 0)

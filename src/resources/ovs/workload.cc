@@ -8,11 +8,11 @@
 #include "resources/daemon.h"
 #include "resources/kinds.h"
 #include "resources/nb/rows.h"
+#include "resources/ovs/attach_hook.h"
 #include "resources/ovs/host_links.h"
 #include "resources/ovs/plugged.h"
 #include "resources/ovs/port_columns.h"
 #include "resources/ovs/port_move.h"
-#include "resources/ovs/reopen_link.h"
 #include "resources/ovs/rows.h"
 #include "resources/ovs/stopped_guests.h"
 #include "resources/ovs/unwanted_workload.h"
@@ -30,8 +30,10 @@ namespace {
 
 constexpr const char* kPortPrefix = "port";
 constexpr const char* kLinkState = "link";  ///< attribute: of both ends, "up" or "down"
-/// An attribute of an attached interface on the userspace datapath: "open" or "closed" (reopen_link.h).
+/// An attribute of an attached interface on the userspace datapath: "open" or "closed" (attach_hook.h).
 constexpr const char* kSocketState = "socket";
+/// An attribute that is seen until kiln has recorded that the interface's owner adds its port.
+constexpr const char* kUnrecorded = "port of its owner";
 
 /// What is known of a workload and its port elsewhere.
 struct Elsewhere {
@@ -98,6 +100,7 @@ class Workload : public Resource {
                         .step = move_.overlaps() || move_.is_unfinished() ? kFinishStep : kPlugStep,
                         .until = move_.overlaps() ? kRemoveStep : kReleaseStep});
     if (port) needs_.push_back({row_id(*port), "the workload needs its logical switch port"});
+    if (uses_hook()) needs_.push_back({attach_hook_id(spec.node), "the hook opens the interface"});
     needs_.push_back({chassis_id(spec.node), "ovn-controller binds the port"});
     needs_.push_back({northd_id_of_any(context), "ovn-northd creates the port's flows", true});
   }
@@ -109,10 +112,12 @@ class Workload : public Resource {
   }
 
   std::vector<Probe> probes() const override {
-    return {{host(), UnitLook{unit()}},           {host(), FileLook{unit_path(unit())}},
-            {host(), NamespaceLook{spec().name}}, {host(), ports_look()},
-            {host(), interfaces_look()},          {host(), HostLook{}},
-            {host(), outdated_look(unit())},      {kCluster, switch_ports_look()}};
+    std::vector<Probe> probes{{host(), UnitLook{unit()}},           {host(), FileLook{unit_path(unit())}},
+                              {host(), NamespaceLook{spec().name}}, {host(), ports_look()},
+                              {host(), interfaces_look()},          {host(), HostLook{}},
+                              {host(), outdated_look(unit())},      {kCluster, switch_ports_look()}};
+    if (!spec().has_namespace()) probes.push_back({host(), bridges_look()});
+    return probes;
   }
 
   std::optional<State> wanted() const override {
@@ -150,6 +155,7 @@ class Workload : public Resource {
       return Foreign{"interface " + spec().link() + " on " + host() +
                      " already exists and is not managed by kiln" +
                      (spec().has_namespace() ? "" : ": set its `external_ids:iface-id` to " + port_)};
+    if (must_record_owner(facts)) state[kUnrecorded] = std::string("not recorded");
     add_interface(facts, state);
     for (const Silent& other : elsewhere_.silent)
       if (other.name != host() && std::ranges::count(move_.requested(), other.name) > 0)
@@ -161,7 +167,7 @@ class Workload : public Resource {
       return Unknown{elsewhere_.out_of_reach + ": two hosts would compete for the port"};
     state["protect"] = port ? !protection(port->second).empty() : is_left_to_guest(facts) && spec().protect;
     if (port) add_port_columns_seen(port->second, kPortPrefix, state);
-    if (const auto* row = own_row(facts, interfaces_look()); unit_.userspace && !spec().has_namespace())
+    if (const auto* row = own_row(facts, interfaces_look()); uses_hook())
       state[kSocketState] = std::string(row && must_reopen(spec(), row->second, facts) ? "closed" : "open");
     if (move_.is_unfinished()) state["move"] = std::string("unfinished");
     return state;
@@ -170,15 +176,17 @@ class Workload : public Resource {
   Steps steps(const Change& change, const Facts& facts, Random&) const override {
     const bool has_rows = own_row(facts, interfaces_look()) != nullptr;
     const bool replaces = has_rows && (change.touches("type") || change.touches("attach"));
-    const bool connects = !is_left_to_guest(facts) && (!is_stopped_ || !replaces);
+    const bool connects = !is_left_to_guest(facts);
     const bool inserts = connects && (!has_rows || replaces);
     if (inserts || (connects && change.touches("iface-id"))) KILN_TRY(check_connectable(facts, inserts));
     std::vector<Step> steps;
     if (add_reload_step(change, unit(), steps)) return steps;
     if (replaces || (!spec().has_namespace() && unit_file(facts)))
       steps.push_back(unplug_step(change, facts));
-    if (has_rows && !replaces && change.touches(kSocketState))
-      add_reopen_steps(change, spec(), own_row(facts, interfaces_look())->first, steps);
+    if (change.touches(kUnrecorded)) {
+      steps.push_back(make_step(change, "record", "record that the owner connects " + spec().attach));
+      steps.back().actions = {Transact{Database::open_vswitch, {record_attachment(spec().attach)}}};
+    }
     if (inserts && spec().is_internal()) {
       Step step = make_step(change, "interface", "create internal port " + spec().link());
       step.actions.push_back(Transact{Database::open_vswitch, insert_rows(false)});
@@ -209,6 +217,7 @@ class Workload : public Resource {
 
  private:
   const WorkloadSpec& spec() const { return unit_.spec; }
+  bool uses_hook() const { return unit_.userspace && !spec().has_namespace(); }
   std::string unit() const { return workload_unit(spec().name); }
   const FileSeen* unit_file(const Facts& facts) const {
     return facts.seen<FileSeen>(host(), FileLook{unit_path(unit())});
@@ -242,12 +251,22 @@ class Workload : public Resource {
            (own && seen && seen->find_link(text_in(own->second, "name")));
   }
 
-  /// True if an attached interface needs no rows from kiln: it does not exist, or its owner has connected it
-  /// to the port. libvirt, for example, adds the rows when a VM starts and deletes them when it stops.
+  /// True if an attached interface needs no rows from kiln: its owner has connected it to the port, or will
+  /// do so. libvirt, for example, can add the rows when a VM starts and delete them when it stops.
   bool is_left_to_guest(const Facts& facts) const {
     if (spec().has_namespace() || inherits_interface_ || own_row(facts, interfaces_look())) return false;
     const ovsdb::Row* row = unmanaged_interface(facts);
-    return is_stopped_ || (row && column(*row, "external_ids").at("iface-id") == port_);
+    // Another tool may create the port of `iface-id` only when the guest starts.
+    const bool awaits_port = !spec().iface_id.empty() && !facts.unknown(kCluster, switch_ports_look()) &&
+                             !row_named(facts, kCluster, switch_ports_look(), port_);
+    if (is_stopped_) return row || awaits_port || is_attachment_recorded(facts, host(), spec().attach);
+    return row && column(*row, "external_ids").at("iface-id") == port_;
+  }
+
+  bool must_record_owner(const Facts& facts) const {
+    const ovsdb::Row* row = is_left_to_guest(facts) ? unmanaged_interface(facts) : nullptr;
+    return row && !column(*row, "external_ids").at(kOwnerKey) &&
+           !is_attachment_recorded(facts, host(), spec().attach);
   }
 
   static ResourceId northd_id_of_any(const Context& context) {
@@ -292,6 +311,9 @@ class Workload : public Resource {
       state["attach"] = column(row->second, "name").as_string().value_or("");
     else if (type)
       state["type"] = *type;
+    // After a change to the kernel datapath, no hook opens the row again.
+    if (state.contains("attach") && !unit_.userspace && is_closed_by_hook(row->second))
+      state["type"] = std::string("closed");
   }
 
   void add_namespace(const Facts& facts, State& state) const {
@@ -358,10 +380,14 @@ class Workload : public Resource {
       step.actions = {UnitAction{unit(), UnitVerb::disable}, UnitAction{unit(), UnitVerb::stop},
                       RemoveFile{unit_path(unit())}, DaemonReload{}};
     if (const auto* port = own_row(facts, ports_look());
-        port && (change.touches("type") || change.touches("attach")))
-      step.actions.push_back(
-          Transact{Database::open_vswitch,
-                   {ovsdb::Mutate{"Bridge", {}, {{"ports", "delete", ovsdb::Value(port->first)}}}}});
+        port && (change.touches("type") || change.touches("attach"))) {
+      ovsdb::Transaction remove{
+          ovsdb::Mutate{"Bridge", {}, {{"ports", "delete", ovsdb::Value(port->first)}}}};
+      if (const std::string& link = text_in(port->second, "name");
+          is_attachment_recorded(facts, host(), link))
+        remove.push_back(forget_attachment(link));
+      step.actions.push_back(Transact{Database::open_vswitch, std::move(remove)});
+    }
     return step;
   }
 
@@ -410,8 +436,7 @@ class Workload : public Resource {
       empty_port_columns(change, port->first, kPortPrefix, empty);
       if (!empty.empty()) add(std::move(empty));
     }
-    if (inserts && unit_.userspace && !spec().has_namespace())
-      step.gates.push_back(link_opened_gate(spec(), true));
+    if (uses_hook() && (inserts || change.touches(kSocketState))) add_attach_hook_run(spec(), step);
     // In maintenance nobody binds the port. An attached interface may be gone by the time this step runs, so
     // the health checks after the last step wait for its port instead.
     if (move_.overlaps())
@@ -447,17 +472,19 @@ class Workload : public Resource {
     if (!link_type().empty()) ids[kLinkTypeKey] = link_type();
     ovsdb::Row interface{{"name", spec().link()}, {"external_ids", ovsdb::Value::string_map(ids)}};
     if (spec().is_internal()) interface["type"] = spec().type;
-    return {ovsdb::Insert{"Interface", interface, new_uuid("#interface"), {}},
-            ovsdb::Insert{"Port",
-                          {{"name", spec().link()},
-                           {"interfaces", ovsdb::Value(new_uuid("#interface"))},
-                           {"external_ids", marked(mark_, spec().protect)}},
-                          new_uuid("#port"),
-                          {}},
-            // By name: a host has few bridges, and this one may be made earlier in the plan.
-            ovsdb::Mutate{"Bridge",
-                          {{"name", "==", kIntegrationBridge}},
-                          {{"ports", "insert", ovsdb::Value(new_uuid("#port"))}}}};
+    ovsdb::Transaction rows{ovsdb::Insert{"Interface", interface, new_uuid("#interface"), {}},
+                            ovsdb::Insert{"Port",
+                                          {{"name", spec().link()},
+                                           {"interfaces", ovsdb::Value(new_uuid("#interface"))},
+                                           {"external_ids", marked(mark_, spec().protect)}},
+                                          new_uuid("#port"),
+                                          {}},
+                            // By name: a host has few bridges, and this one may be made earlier in the plan.
+                            ovsdb::Mutate{"Bridge",
+                                          {{"name", "==", kIntegrationBridge}},
+                                          {{"ports", "insert", ovsdb::Value(new_uuid("#port"))}}}};
+    if (!spec().has_namespace()) rows.push_back(record_attachment(spec().attach));
+    return rows;
   }
 
   WorkloadUnit unit_;
