@@ -43,6 +43,10 @@ Result<std::string> connect_interface(const std::string& xml, const std::string&
   return xml_text(document);
 }
 
+bool is_reserved_by_libvirt(const std::string& tap) {
+  return tap.starts_with("vnet") || tap.starts_with("macvtap") || tap.starts_with("macvlan");
+}
+
 std::string interface_xml(const VirtualInterface& interface) {
   pugi::xml_document document;
   pugi::xml_node element = document.append_child("interface");
@@ -54,6 +58,11 @@ std::string interface_xml(const VirtualInterface& interface) {
     set_attribute(element.append_child("target"), "dev", interface.tap);
   }
   set_attribute(element.append_child("model"), "type", "virtio");
+  if (!interface.offloads) {
+    const pugi::xml_node host = element.append_child("driver").append_child("host");
+    for (const char* offload : {"csum", "gso", "tso4", "tso6", "ecn", "ufo"})
+      set_attribute(host, offload, "off");
+  }
   if (interface.mtu != 0) set_attribute(element.append_child("mtu"), "size", std::to_string(interface.mtu));
   return xml_text(document);
 }

@@ -24,6 +24,7 @@
 #include "network/model.h"
 #include "network/ports.h"
 #include "network/translations.h"
+#include "pki/digest.h"
 #include "resources/context.h"
 #include "resources/nb/rows.h"
 #include "resources/resources.h"
@@ -55,7 +56,7 @@ std::map<std::string, std::string> dns_domains(const Desired& desired) {
 class ConfiguredPorts {
  public:
   explicit ConfiguredPorts(const Desired& desired) : model_(desired), domains_(dns_domains(desired)) {
-    for (const auto& [name, workload] : desired.workloads) nodes_[workload.port] = workload.node;
+    for (const auto& [name, workload] : desired.workloads) workloads_[workload.port] = &workload;
     for (const auto& [name, group] : desired.rows_of(catalog::port_group()))
       if (!group.generated)
         for (const std::string& port : group.texts("ports")) groups_[port].push_back(name);
@@ -79,7 +80,10 @@ class ConfiguredPorts {
     port.groups = row.spec()->texts("security-groups");
     std::ranges::copy(groups_[port.key], std::back_inserter(port.groups));
     std::ranges::sort(port.groups);
-    port.node = nodes_[port.key];
+    const WorkloadSpec* workload = workloads_[port.key];
+    if (workload != nullptr) port.node = workload->node;
+    if (workload != nullptr && !workload->has_namespace()) port.attached_on = workload->node;
+    port.link = port.attached_on.empty() ? "tap" + pki::sha256(port.name).substr(0, 11) : workload->attach;
     port.settings = settings_of(row);
     port.dns_name = dns_name_of(row, port);
     for (const Ip& ip : ips_of(row))
@@ -114,8 +118,8 @@ class ConfiguredPorts {
   network::Model model_;
   std::map<std::string, network::SwitchHosts> hosts_;  ///< by switch
   std::map<std::string, std::string> domains_;
-  std::map<std::string, std::string> nodes_;
-  std::set<std::string> canonical_;  ///< the names that reverse lookups give
+  std::map<std::string, const WorkloadSpec*> workloads_;  ///< by port
+  std::set<std::string> canonical_;                       ///< the names that reverse lookups give
   std::map<std::string, std::vector<std::string>> groups_;
   std::multimap<std::pair<const Row*, std::string>, std::string> names_;  ///< by record set and address
 };

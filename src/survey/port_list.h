@@ -37,6 +37,9 @@ struct ListedPort {
   std::vector<std::string> groups;  ///< security groups and port groups
   std::vector<std::string> floating_ips;
   std::string node;  ///< the chassis that has bound it, or else the node of its workload
+  std::string
+      link;  ///< the name of a guest's interface on its node: `attach`, or else one that kiln suggests
+  std::string attached_on;  ///< the node of the workload that attaches `link`
   PortState state = PortState::unknown;
   network::HostSettings settings;
 };

@@ -62,3 +62,19 @@ printed_mac() { kiln vif xml "$@" 2> warnings | sed -n 's/.*<mac address="\([^"]
   shows '<mtu size="1300"'
   run -0 kiln test --ovn 25.03
 }
+
+@test "libvirt and Incus get the interface name that the workload attaches, or one to attach" {
+  name=$(kiln vif xml s/a --local | sed -n 's/.*<target dev="\([^"]*\)".*/\1/p')
+  [ "$name" = "tap$(printf s-a | sha256sum | cut -c 1-11)" ]
+  run -0 kiln ports --local --format incus --port s/b --port s/a
+  shows "port = \"s/a\" attach = \"$name\"*eth1 host_name: \"$name\" hwaddr: \"$(printed_mac s/a --local)\" mtu: \"1400\""
+  printf '[ca]\npassphrase = { env = "UNUSED" }\n' >> "$file"
+  printf '[nodes.n1]\naddress = "192.0.2.1"\n[workloads.a]\nnode = "n1"\nport = "s/a"\nattach = "vnet7"\n' >> "$file"
+  sed -i "s|^ports.a = {|& name = \"$uuid\",|" "$file"
+  run -0 kiln ports --local --format incus --port s/a
+  shows 'host_name: "vnet7"'
+  [[ $output != *"no workload"* ]]
+  run -0 kiln vif xml s/a --local
+  shows 'libvirt may ignore the name vnet7*type="ethernet"*<target dev="vnet7"'
+  [[ $output != *"no workload"* && $output != *csum* ]]
+}

@@ -122,6 +122,48 @@ cloud_init() {
   [ "$(grep -c macaddress: netplan/etc/netplan/*.yaml)" = 11 ]
 }
 
+@test "cloud-init gives a guest one default route for each IP version" {
+  cat >> "$file" << 'TOML'
+[switches.zone]
+subnet = "10.0.2.0/24"
+router = "edge"
+ports.a = {}
+[switches.raw.ports]
+a.addresses = ["02:00:00:00:00:01"]
+b.addresses = ["02:00:00:00:00:02"]
+TOML
+  kiln ports --local --format cloud-init --port zone/a --port web/web1 --port raw/b --port raw/a > four.yaml
+  cloud_init devel net-convert -p four.yaml -k yaml -d eni -D debian -O eni
+  run -0 grep -E 'gateway|metric' eni/etc/network/interfaces.d/*
+  [ "$(xargs -n 2 <<< "$output" | sort | xargs)" = "gateway 10.0.2.1 gateway fd00:1::1 metric 1025" ]
+  # Without --port, the list is not that of one guest.
+  [ "$(kiln ports --local --format cloud-init | grep -c gateway4)" = 7 ]
+}
+
+@test "--pin --check fails for missing and stale pins, and writes nothing" {
+  pins=${file%.toml}.pins
+  run -64 kiln ports --local --check
+  run -3 --separate-stderr kiln ports --local --pin --check
+  [ "$output" = "$pins" ]
+  [ ! -e "$pins" ]
+  apply_with_history
+  kiln ports --local --pin
+  run -3 kiln ports --pin --check
+  shows 'missing or stale pins'
+  kiln ports --pin
+  sed -i 's/$/\r/; 1i # a comment' "$pins"
+  cp "$pins" before
+  run -0 kiln ports --pin --check
+  run -0 kiln ports --local --pin --check
+  for edit in 's/app\[1-6\]/app[1-7]/' 's/app\[1-7\]/app[1-5]/'; do
+    sed -i "$edit" "$file"
+    run -3 kiln ports --pin --check
+    run -3 kiln ports --local --pin --check
+    shows 'missing or stale pins*kiln ports --pin'
+  done
+  cmp before "$pins"
+}
+
 @test "no cell of the CSV is a formula" {
   add_awkward_names
   kiln ports --local --format csv > ports.csv

@@ -125,7 +125,7 @@ load provider
   run -0 kiln vif xml web/vm
   shows "02:00:00:00:00:11*interfaceid=\"$id\""
   run -0 kiln vif xml web/plain
-  shows 'kiln vif plug --node NODE tap*web-plain*type="ethernet"'
+  shows 'port = "web/plain" attach = "tap*type="ethernet"'
   run -3 kiln vif xml web/none
   run -64 kiln vif plug tap0
   run -64 kiln vif xml web/vm --node n1

@@ -32,7 +32,8 @@ std::string take_port(Arguments& arguments, const std::string& value) {
 }
 
 std::string conflict_of_options(const Arguments& arguments) {
-  if (arguments.pin && !arguments.revision.empty())
+  if (arguments.check && !arguments.pin) return "--check compares the pins, so it needs --pin";
+  if (arguments.pin && !arguments.check && !arguments.revision.empty())
     return "--pin writes to the work tree, so it cannot be used with --rev";
   if (arguments.pin && !arguments.words.empty())
     return "--pin records every port, so it cannot be used with --port";
@@ -53,7 +54,23 @@ Result<> select_ports(const Arguments& arguments, std::vector<ListedPort>& ports
   }
   std::erase_if(ports,
                 [&](const ListedPort& port) { return std::ranges::count(arguments.words, port.key) == 0; });
+  // A guest's first interface is that of the first --port.
+  if (arguments.format == "cloud-init" || arguments.format == "incus")
+    std::ranges::sort(ports, {},
+                      [&](const ListedPort& port) { return std::ranges::find(arguments.words, port.key); });
   return {};
+}
+
+/// Comments, layout and line endings of the file play no part.
+bool check_pins(const Wanted& wanted, const Arguments& arguments, Screen& screen) {
+  const Desired& desired = wanted.desired;
+  if (config::pins_text(desired.pins ? *desired.pins : Pins()) ==
+      config::pins_text(config::make_pins(desired)))
+    return true;
+  const std::string path = config::pins_path(arguments.file);
+  if (!arguments.json && arguments.format.empty()) screen.result(path + '\n');
+  screen.error(path + " has missing or stale pins", "run `kiln ports --pin`, and commit the file");
+  return false;
 }
 
 Result<> write_pins(const Wanted& wanted, const Arguments& arguments, World& world, Screen& screen) {
@@ -75,12 +92,14 @@ Result<> write_pins(const Wanted& wanted, const Arguments& arguments, World& wor
   return {};
 }
 
-std::string ports_text(const std::vector<ListedPort>& ports, const std::string& format,
+std::string ports_text(const std::vector<ListedPort>& ports, const Arguments& arguments,
                        const Screen& screen) {
+  const std::string& format = arguments.format;
   if (format == "csv") return render::ports_csv(ports);
   if (format == "hosts") return render::ports_hosts(ports);
   if (format == "ansible") return render::ports_ansible(ports);
-  if (format == "cloud-init") return render::ports_cloud_init(ports);
+  if (format == "cloud-init") return render::ports_cloud_init(ports, !arguments.words.empty());
+  if (format == "incus") return render::ports_incus(ports);
   return render::ports_table(ports, screen.out_style());
 }
 
@@ -108,7 +127,9 @@ ExitCode run_ports(const Arguments& arguments, World& world, Screen& screen) {
     if (conflicts.has_errors()) return ExitCode::invalid;
     facts = std::move(*read);
   }
-  if (const Result<> written = arguments.pin ? write_pins(*wanted, arguments, world, screen) : Result<>();
+  if (arguments.check && !check_pins(*wanted, arguments, screen)) return ExitCode::invalid;
+  if (const Result<> written =
+          arguments.pin && !arguments.check ? write_pins(*wanted, arguments, world, screen) : Result<>();
       !written)
     return stop(written.error().text(), "no pins were written", ExitCode::failed);
   const bool lists = !arguments.pin || arguments.json || !arguments.format.empty();
@@ -116,7 +137,10 @@ ExitCode run_ports(const Arguments& arguments, World& world, Screen& screen) {
   std::vector<ListedPort> ports = survey::list_ports(wanted->desired, facts ? &*facts : nullptr);
   if (const Result<> selected = select_ports(arguments, ports); !selected)
     return stop(selected.error().text(), "", ExitCode::usage);
-  screen.result([&] { return lists ? ports_text(ports, arguments.format, screen) : ""; },
+  for (const ListedPort& port : ports)
+    if (arguments.format == "incus" && port.attached_on.empty())
+      screen.talk(render::unattached_warning(port));
+  screen.result([&] { return lists ? ports_text(ports, arguments, screen) : ""; },
                 [&] { return render::ports_json(wanted->desired.cluster.name, ports); });
   return ExitCode::done;
 }
@@ -137,9 +161,11 @@ CommandSpec ports_command() {
       .takes_file = true,
       .options = {{"--port", "SWITCH/PORT", "list only this port; repeatable", nullptr, take_port, true},
                   {"--pin", "", "write the allocated and derived addresses to NAME.pins", &Arguments::pin},
+                  {"--check", "", "with --pin: write nothing; exit with 3 if pins are missing or stale",
+                   &Arguments::check},
                   kRevision},
       .sources = "live|local|sandbox",
-      .formats = "text|table|csv|hosts|ansible|cloud-init|json",
+      .formats = "text|table|csv|hosts|ansible|cloud-init|incus|json",
       .run = run_ports};
 }
 

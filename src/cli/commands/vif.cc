@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "base/ip.h"
-#include "base/quote.h"
 #include "base/text.h"
 #include "base/uuid.h"
 #include "catalog/catalog.h"
@@ -30,7 +29,7 @@
 #include "guests/vdsm_hooks.h"
 #include "guests/vif_settings.h"
 #include "network/ports.h"
-#include "pki/digest.h"
+#include "render/ports/port_inventories.h"
 #include "survey/port_list.h"
 #include "transport/process.h"
 #include "transport/vif_script.h"
@@ -230,13 +229,14 @@ Result<> show_interface(const std::string& key, const Arguments& arguments, Worl
   const survey::ListedPort& listed = *std::ranges::find(ports, own_key, &survey::ListedPort::key);
   guests::VirtualInterface interface{
       .port = listed.name, .mac = listed.mac, .mtu = listed.settings.mtu.value_or(0), .tap = ""};
-  if (!Uuid::parse(interface.port)) {
-    interface.tap = "tap" + pki::sha256(interface.port).substr(0, 11);
-    screen.talk(
-        fmt::format("warning: libvirt connects only ports whose `name` is a UUID. Give the port such a name, "
-                    "or run `kiln vif plug --node NODE {} {}{}` after each start of the VM\n",
-                    interface.tap, quote(interface.port), file == Arguments{}.file ? "" : ' ' + quote(file)));
-  }
+  // libvirt itself connects only a port whose name is a UUID.
+  if (!listed.attached_on.empty() || !Uuid::parse(interface.port)) interface.tap = listed.link;
+  if (const auto node = desired.nodes.find(listed.attached_on); node != desired.nodes.end())
+    interface.offloads = node->second.integration_datapath() != "netdev";
+  if (!interface.tap.empty() && listed.attached_on.empty()) screen.talk(render::unattached_warning(listed));
+  if (guests::is_reserved_by_libvirt(interface.tap))
+    screen.talk("warning: libvirt may ignore the name " + interface.tap +
+                ", because it reserves that prefix. Change `attach` of the workload\n");
   screen.result(guests::interface_xml(interface));
   return {};
 }

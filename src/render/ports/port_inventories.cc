@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "base/toml_string.h"
 #include "network/host_settings.h"
 #include "survey/port_list.h"
 
@@ -84,15 +85,30 @@ std::string yaml_list(const auto& values) {
   return fmt::format("[\"{}\"]", fmt::join(values, "\", \""));
 }
 
-std::string cloud_init_interface(const ListedPort& port) {
+/// The default routes that earlier interfaces of a guest have.
+struct DefaultRoutes {
+  std::set<bool> versions;  ///< of the gateways: true for IPv6
+  int dhcp_clients = 0;
+};
+
+std::string cloud_init_dhcp(DefaultRoutes& routes) {
+  constexpr int kDhcpMetric = 1024;  // of systemd-networkd; other clients have a lower default
+  const int earlier = routes.dhcp_clients++;
+  if (earlier == 0) return "      dhcp4: true\n";
+  return fmt::format("      dhcp4: true\n      dhcp4-overrides:\n        route-metric: {}\n",
+                     kDhcpMetric + earlier);
+}
+
+std::string cloud_init_interface(const ListedPort& port, DefaultRoutes& routes) {
   const network::HostSettings& settings = port.settings;
   std::string text = fmt::format("      match:\n        macaddress: \"{}\"\n", port.mac);
   if (settings.mtu) text += fmt::format("      mtu: {}\n", *settings.mtu);
-  if (settings.addresses.empty()) return text + "      dhcp4: true\n";
+  if (settings.addresses.empty()) return text + cloud_init_dhcp(routes);
   text += "      addresses: " + yaml_list(settings.addresses | std::views::transform(cidr_text)) + '\n';
   // With `routes`, cloud-init 22.4 loses the prefix length 0 unless it hands the file to Netplan.
   for (const Ip& gateway : settings.gateways)
-    text += fmt::format("      gateway{}: \"{}\"\n", gateway.v6 ? 6 : 4, gateway.text());
+    if (routes.versions.insert(gateway.v6).second)
+      text += fmt::format("      gateway{}: \"{}\"\n", gateway.v6 ? 6 : 4, gateway.text());
   if (settings.dns_servers.empty()) return text;
   text += "      nameservers:\n        addresses: " +
           yaml_list(settings.dns_servers | std::views::transform(&Ip::text)) + '\n';
@@ -140,13 +156,39 @@ std::string ports_ansible(const std::vector<ListedPort>& ports) {
   return text;
 }
 
-std::string ports_cloud_init(const std::vector<ListedPort>& ports) {
+std::string ports_cloud_init(const std::vector<ListedPort>& ports, bool is_one_guest) {
   std::string interfaces;
   PlainNames names;
-  for (const ListedPort& port : ports)
+  DefaultRoutes routes;
+  for (const ListedPort& port : ports) {
+    if (!is_one_guest) routes = {};
     if (!port.mac.empty())
-      interfaces += fmt::format("    \"{}\":\n{}", names.make(port.name, "-_"), cloud_init_interface(port));
+      interfaces +=
+          fmt::format("    \"{}\":\n{}", names.make(port.name, "-_"), cloud_init_interface(port, routes));
+  }
   return "network:\n  version: 2\n  ethernets:" + (interfaces.empty() ? " {}\n" : '\n' + interfaces);
+}
+
+// With `p2p`, Incus only creates the link. A `bridged` device would delete kiln's port when it stops.
+std::string ports_incus(const std::vector<ListedPort>& ports) {
+  std::string text = ports.empty() ? "devices: {}\n" : "devices:\n";
+  int number = 0;
+  for (const ListedPort& port : ports) {
+    text +=
+        fmt::format("  eth{0}:\n    type: nic\n    nictype: p2p\n    name: eth{0}\n    host_name: \"{1}\"\n",
+                    number++, port.link);
+    if (!port.mac.empty()) text += fmt::format("    hwaddr: \"{}\"\n", port.mac);
+    if (port.settings.mtu) text += fmt::format("    mtu: \"{}\"\n", *port.settings.mtu);
+  }
+  return text;
+}
+
+std::string unattached_warning(const ListedPort& port) {
+  return fmt::format(
+      "warning: no workload attaches {0}, so the guest has no network. Add this table, and run `kiln "
+      "apply`:\n"
+      "  [workloads.NAME]\n  node = \"NODE\"\n  port = {1}\n  attach = \"{0}\"\n",
+      port.link, toml_string(port.key));
 }
 
 }  // namespace kiln::render

@@ -53,7 +53,8 @@ TEST(PortList, in_every_format) {
   expect_golden("cli/ports/json", ports_json("edge", ports));
   expect_golden("cli/ports/hosts", ports_hosts(ports));
   expect_golden("cli/ports/ansible", ports_ansible(ports));
-  expect_golden("cli/ports/cloud-init", ports_cloud_init(ports));
+  expect_golden("cli/ports/cloud-init", ports_cloud_init(ports, false));
+  expect_golden("cli/ports/incus", ports_incus(ports));
 }
 
 }  // namespace
