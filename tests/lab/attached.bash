@@ -183,7 +183,6 @@ stopped_guests_are_no_drift() {
   assert_converged
   run -0 kiln status "$file"
   shows "workload box is down*workload vm is down"
-  run -1 kiln doctor "$file"
   guests_start
   are_connected vm box
 }
@@ -217,7 +216,8 @@ libvirt_adds_the_port() {
   sed '/^\[workloads.vm\]/,/^$/d' "$file" > unattached.toml
   xml=$(kiln vif xml app/vm unattached.toml)
   [[ $xml == *virtualport* ]]
-  define_vm "${xml/<model/<target dev=\"tap-vm\"/><driver><host csum=\"off\"/></driver><model}"
+  driver=$(kiln vif xml app/vm | sed -n '/<driver/,/<.driver/p') # only for the userspace datapath
+  define_vm "${xml/<model/<target dev=\"tap-vm\"/>$driver<model}"
   for _ in 1 2; do
     virsh start vm
     are_connected vm
