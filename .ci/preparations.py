@@ -13,7 +13,7 @@ def base_options(text: str) -> list[str]:
     starts = "\n".join(re.findall(r"(?:lab_setup|lab up) .*", text))
     hosts = re.findall(r"--bare|--vm|--kernel(?:=built)?|--release [a-z]+(?: --kernel)?", starts)
     release = [option for option in hosts if option.startswith("--release")][:1]
-    offers = [" ".join([*release, "--offer", offer]) for offer in re.findall(r"lab offer ([a-z-]+)", text)]
+    offers = [" ".join([*release, "--offer", offer]) for offer in re.findall(r"lab offer ([a-z0-9-]+)", text)]
     return sorted(option for option in {*hosts, *offers} if "noble" not in option or os.environ.get("KILN_LAB_UBUNTU_MIRROR"))
 
 

@@ -1,6 +1,6 @@
 kiln_layer(config RANK 5
   SOURCES chassis_digest.cc include.cc leaving.cc limits.cc load.cc merge.cc paths.cc pins_file.cc
-    provider_files.cc provider_networks.cc source_files.cc without_networks.cc
+    provider_files.cc provider_networks.cc source_files.cc stray_exceptions.cc without_networks.cc
     checks/anchors.cc checks/check.cc checks/check_bgp.cc checks/check_bgp_links.cc checks/check_central.cc
     checks/check_clients.cc checks/check_encap.cc checks/check_filters.cc checks/check_host_network.cc
     checks/check_logging.cc checks/check_maintenance.cc checks/check_network.cc checks/check_nodes.cc
@@ -9,7 +9,7 @@ kiln_layer(config RANK 5
     checks/check_traffic.cc checks/check_trust.cc checks/check_unattended.cc checks/check_underlay.cc
     checks/check_workloads.cc checks/identities.cc checks/logical_network.cc checks/package_files.cc
     checks/remotes.cc checks/suspicious_values.cc
-    decoding/column_formats.cc decoding/decode.cc decoding/format.cc decoding/free_values.cc
+    decoding/column_formats.cc decoding/decode.cc decoding/defaults.cc decoding/format.cc decoding/free_values.cc
     decoding/map_value.cc decoding/other_words.cc decoding/other_words_list.cc decoding/port_ranges.cc
     decoding/reference.cc decoding/schema.cc decoding/secret.cc decoding/table_reader.cc
     git/git_checkout.cc git/git_files.cc git/git_open.cc git/git_revision.cc git/git_squash.cc

@@ -1,12 +1,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <variant>
 #include <vector>
 
 #include "base/diag.h"
+#include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/load.h"
 #include "config/source_files.h"
@@ -94,7 +96,7 @@ TEST(AddedRules, two_definitions_stay_an_error_with_both_places) {
                                    "[security-groups.t1]\n[[security-groups.t1.ingress]]\ntcp = 22",
                                    "[security-groups.t1]\nlog = true", "[security-groups.t1]"})
     EXPECT_THAT(found(tenants(kGroup, second)),
-                ElementsAre("duplicate-definition at m.toml:6 in t1, kiln.toml:4"))
+                ElementsAre("duplicate-definition at kiln.toml:4, m.toml:6 in t1"))
         << second;
   EXPECT_THAT(found(tenants(kGroup + "[[security-groups.web.ingress]]\nfrom = '@${name}'\n",
                             "[switches.s.ports.p]\nip = '10.9.0.1'\nsecurity-groups = 'web'")),
@@ -105,7 +107,7 @@ TEST(AddedRules, two_definitions_stay_an_error_with_both_places) {
 
 TEST(AddedRules, a_misspelt_group_gets_a_warning) {
   EXPECT_THAT(found(tenants(kGroup, "[[security-groups.t11.ingress]]\ntcp = 22")),
-              ElementsAre("ignored-setting at kiln.toml:4"));
+              ElementsAre("stray-exception at kiln.toml:4"));
 }
 
 TEST(AddedRules, egress_can_be_added_only_to_a_group_that_limits_it) {
@@ -192,6 +194,52 @@ TEST(RangeMembers, two_ranges_or_two_tables_for_one_name_stay_an_error) {
                               {"b.toml", "[switches.s.ports.p1]\nrate-limit = '1 Mbit/s'"}})),
                 ElementsAre("duplicate-definition at b.toml:1, a.toml:1"))
         << main;
+}
+
+TEST(RangeMembers, two_tables_cannot_set_one_option_in_any_order) {
+  const Files parts{
+      {"r.toml", "[switches.s]\nsubnet = '10.0.0.0/24'\ndns = false\nports.'p[1-2]'.options.x = '0'"},
+      {"a.toml", "switches.s.ports.p1.options.x = '1'"},
+      {"b.toml", "switches.s.ports.p1.options.y = '1'"},
+      {"c.toml", "switches.s.ports.p1.ip = '10.0.0.5'"},
+      {"d.toml", "switches.s.ports.p1.options.z = '1'"}};
+  std::vector<std::string> order{"'a.toml'", "'b.toml'", "'c.toml'", "'d.toml'", "'r.toml'"};
+  for (bool has_next = true; has_next; has_next = std::ranges::next_permutation(order).found) {
+    Files files = parts;
+    files["kiln.toml"] = "include = [" + join(order, ", ") + ']';
+    const Loaded result = loaded(files);
+    ASSERT_THAT(found(result), IsEmpty()) << files["kiln.toml"];
+    EXPECT_EQ(std::get<TextMap>(rows(result, catalog::logical_switch_port()).at("s/p1").at("options")),
+              (TextMap{{"x", "1"}, {"y", "1"}, {"z", "1"}}));
+    files["d.toml"] = files["b.toml"];
+    EXPECT_THAT(found(loaded(files)), ElementsAre(HasSubstr("duplicate-definition"))) << files["kiln.toml"];
+  }
+}
+
+TEST(RangeMembers, another_module_cannot_override_one) {
+  EXPECT_THAT(found(loaded({{"kiln.toml", "modules = { a.source = 'a.toml', b.source = 'b.toml' }"},
+                            {"a.toml", "switches.s = { subnet = '10.0.0.0/24', ports.'p[1-2]' = {} }"},
+                            {"b.toml", "switches.s.ports.p1.ip = '10.0.0.5'"}})),
+              ElementsAre("duplicate-definition at b.toml:1 in b, a.toml:1 in a"));
+}
+
+TEST(RangeMembers, an_exception_without_its_member_gets_a_warning) {
+  const std::string port = "[switches.t2.ports.vm2]\nip = '10.2.0.9'\n";
+  for (const char* const count : {"0", "1"})
+    EXPECT_THAT(found(tenants(kGroup, port + "[modules.t2.vars]\ncount = " + count)),
+                ElementsAre("stray-exception at kiln.toml:4, m.toml:5 in t2"));
+  EXPECT_THAT(found(tenants(kGroup, port + "security-groups = []\n[modules.t2.vars]\ncount = 1")), IsEmpty());
+  EXPECT_THAT(found(tenants(kGroup, port + "[modules.t2]\nenabled = false")),
+              ElementsAre("stray-exception at kiln.toml:4"));
+  EXPECT_THAT(found(tenants(kGroup, "[switches.t3]\nsubnet = '10.3.0.0/24'")), IsEmpty());
+}
+
+TEST(AddedRules, egress_does_not_close_a_group_in_a_file_of_groups) {
+  EXPECT_THAT(found(loaded({{"kiln.toml",
+                             "include = ['g.toml']\nswitches.s = { subnet = '10.0.0.0/24', dns = false, "
+                             "ports.p.security-groups = 'g' }\n[[security-groups.g.egress]]\ntcp = 25"},
+                            {"g.toml", "[[security-groups.g.ingress]]\ntcp = 443"}})),
+              ElementsAre("closes-egress at kiln.toml:3, g.toml:1"));
 }
 
 TEST(EmptyRanges, name_nothing_and_never_everything) {

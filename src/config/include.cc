@@ -14,6 +14,7 @@
 #include "config/merge.h"
 #include "config/modules/expansion.h"
 #include "config/paths.h"
+#include "config/stray_exceptions.h"
 #include "config/syntax/readable.h"
 #include "config/syntax/scan.h"
 
@@ -67,6 +68,7 @@ class Includer {
     if (!document_.root) return std::move(document_);
     for (Value& tree : modules.trees) merge(*document_.root, std::move(tree), merged_, diags_);
     modules.renames.apply(*document_.root, diags_);
+    if (!diags_.has_errors()) warn_about_stray_exceptions(*document_.root, document_.ranges, diags_);
     return std::move(document_);
   }
 

@@ -37,13 +37,12 @@ constexpr std::array<std::string_view, 10> kOfWhatIsMissing = {
     "encap-mismatch", "leaf-outlives-ca", "missing-key",      "missing-passphrase", "no-central-at-work",
     "no-nodes",       "ping-without-ip",  "port-without-mac", "too-few-nodes",      "unknown-reference"};
 
-/// What is missing may be in what could not be read. The first `causes` findings say why it could not.
-void forget_what_is_missing(Diags& diags, std::size_t causes) {
+/// What is missing may be in what could not be read. It is kept if no other error says why that could not be.
+void forget_what_is_missing(Diags& diags, const Diags& of_reading) {
   Diags kept;
   for (const Diag& diag : diags.all())
-    if (kept.size() < causes || std::ranges::find(kOfWhatIsMissing, diag.slug) == kOfWhatIsMissing.end())
-      kept.add(diag);
-  diags = std::move(kept);
+    if (std::ranges::find(kOfWhatIsMissing, diag.slug) == kOfWhatIsMissing.end()) kept.add(diag);
+  diags = kept.has_errors() ? kept : of_reading;
 }
 
 /// The files of an earlier load, without their logical networks. Nothing is read again: a file may be a pipe.
@@ -82,7 +81,7 @@ Loaded load_documents(const std::string& path, const FileIo& files, const FileIo
   Document document =
       read_document(path, documents, loaded.diags,
                     networks == Networks::dropped ? EmptyModules::skipped : EmptyModules::checked);
-  const std::size_t causes = loaded.diags.size();
+  const Diags of_reading = loaded.diags;
   // What is not in the tree has an error, and so has each name that is defined twice.
   if (document.root) {
     if (networks == Networks::dropped) drop_networks(*document.root);
@@ -121,7 +120,7 @@ Loaded load_documents(const std::string& path, const FileIo& files, const FileIo
     // Nobody is asked on a node that is dead, but whether it is.
     if (!loaded.diags.has_errors()) loaded.desired = std::move(desired);
   }
-  if (!document.whole) forget_what_is_missing(loaded.diags, causes);
+  if (!document.whole) forget_what_is_missing(loaded.diags, of_reading);
   say_once(document.ranges, loaded.diags);
   loaded.sources = std::move(document.sources);
   loaded.diags.sort();

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <map>
 #include <type_traits>
+#include <utility>
 
 #include "base/text.h"
 #include "config/decoding/file.h"
@@ -58,49 +59,65 @@ struct SharedTableFinder {
 
 void merge_table(Value& into, Value&& from, Path& path, MergeIndex& index, Diags& diags);
 
-/// Tables are overridden key by key, and any other value as a whole.
-void override_keys(Value& table, Value&& own) {
-  std::map<std::string, std::size_t> positions;
-  for (const Entry& entry : table.entries) positions.emplace(entry.key, positions.size());
-  for (Entry& entry : own.entries) {
-    const auto known = positions.find(entry.key);
-    Entry& old = known == positions.end() ? table.entries.emplace_back() : table.entries[known->second];
-    if (known != positions.end() && old.value.is(Value::Type::table) && entry.value.is(Value::Type::table)) {
-      old.key_span = entry.key_span;
-      override_keys(old.value, std::move(entry.value));
-    } else {
-      old = std::move(entry);
-    }
-    old.value.origin = Value::Origin::both;
-  }
-}
-
 void report_duplicate(const Entry& first, const Entry& second, const Path& path, const SharedTable* shared,
                       Diags& diags) {
   const bool tables = first.value.is(Value::Type::table) && second.value.is(Value::Type::table);
   const std::string what = tables ? '[' + join(path, ".") + ']' : in_backticks(join(path, "."));
   const bool is_in_one_file = second.place().file == first.place().file;
-  Diag& diag = diags.error("duplicate-definition", second.place(),
-                           what + (is_in_one_file ? " is defined twice" : " is defined in two files"));
   // Two tables of one member conflict with each other, not with their range.
   const auto own = std::ranges::find(first.value.entries, Value::Origin::both,
                                      [](const Entry& entry) { return entry.value.origin; });
   const bool are_members = own != first.value.entries.end() && second.value.origin == Value::Origin::own;
-  diag.notes.push_back({.text = "first defined here", .span = are_members ? own->key_span : first.place()});
-  const bool has_rules = shared != nullptr && !shared->inner.empty() && shared->inner.front().is_array;
+  const Span& earlier = are_members ? own->key_span : first.place();
+  // Modules are merged last, but the table outside of one is the one to change.
+  const bool is_of_module = earlier.file.instance().empty() && !second.place().file.instance().empty();
+  Diag& diag = diags.error("duplicate-definition", is_of_module ? earlier : second.place(),
+                           what + (is_in_one_file ? " is defined twice" : " is defined in two files"));
+  diag.notes.push_back({.text = is_of_module ? "the module defines it here" : "first defined here",
+                        .span = is_of_module ? second.place() : earlier});
+  std::vector<std::string> advice;
+  if (shared != nullptr && !shared->inner.empty() && shared->inner.front().is_array)
+    advice.push_back(fmt::format("to add a rule, write only [[{}.{}]], without this table", join(path, "."),
+                                 shared->inner.front().key));
   if (is_in_one_file && second.place().file.instance() != first.place().file.instance())
-    diag.help = "give each instance its own name for it, such as with `${name}`";
+    advice.emplace_back("give each instance its own name for it, such as with `${name}`");
   else if (first.value.origin != Value::Origin::own && second.value.origin != Value::Origin::own)
-    diag.help = "ranges cannot overlap; to change one member of a range, give it a table of its own";
+    advice.emplace_back("ranges cannot overlap; to change one member of a range, give it a table of its own");
   else if (are_members)
-    diag.help = "give a member of a range only one table of its own";
-  else if (!has_rules && first.place().file.instance().empty() != second.place().file.instance().empty())
-    diag.help =
-        "only a member of a range can be overridden; to change this for one instance, make it a variable of "
-        "the module";
-  if (has_rules)
-    diag.help += fmt::format("{}to add a rule to it, write only [[{}.{}]], without this table",
-                             diag.help.empty() ? "" : "; ", join(path, "."), shared->inner.front().key);
+    advice.emplace_back("give a member of a range only one table of its own");
+  else if (is_of_module)
+    advice.emplace_back("to change a value for one instance, make it a variable of the module");
+  diag.help = join(advice, "; ");
+}
+
+/// Tables are overridden key by key, and any other value as a whole, but only once.
+void override_keys(Value& table, Value&& own, Path& path, Diags& diags) {
+  std::map<std::string, std::size_t> positions;
+  for (const Entry& entry : table.entries) positions.emplace(entry.key, positions.size());
+  for (Entry& entry : own.entries) {
+    const auto known = positions.find(entry.key);
+    Entry& old = known == positions.end() ? table.entries.emplace_back() : table.entries[known->second];
+    path.push_back(entry.key);
+    if (known != positions.end() && entry.value.is(Value::Type::table) && old.value.is(Value::Type::table)) {
+      old.key_span = entry.key_span;
+      override_keys(old.value, std::move(entry.value), path, diags);
+    } else if (old.value.origin == Value::Origin::both) {
+      report_duplicate(old, entry, path, nullptr, diags);
+    } else {
+      old = std::move(entry);
+      Value keys;  // are set again, to mark them
+      keys.entries.swap(old.value.entries);
+      override_keys(old.value, std::move(keys), path, diags);
+    }
+    old.value.origin = Value::Origin::both;
+    path.pop_back();
+  }
+}
+
+/// Only the files that use a module may override its ranges. In another module, the name is an accident.
+bool may_override(const Entry& own, const Entry& range) {
+  const std::string& outer = own.place().file.instance();
+  return outer.empty() || (range.place().file.instance() + '/').starts_with(outer + '/');
 }
 
 /// Returns true if the entry belongs at the position of `from`.
@@ -115,17 +132,22 @@ bool merge_entry(Entry& into, Entry&& from, Path& path, MergeIndex& index, Diags
   const auto extends = [&](const Entry& entry) {
     return tables && shared && shared->is_extended_by(entry.value);
   };
-  if (tables &&
-      std::minmax({into.value.origin, from.value.origin}) == std::pair(Origin::own, Origin::range)) {
-    const bool is_range_later = from.value.origin == Origin::range;
+  const bool is_range_later = from.value.origin == Origin::range;
+  const Entry& range = is_range_later ? from : into;
+  const Entry& own = is_range_later ? into : from;
+  const bool is_extension = extends(own);
+  if (tables && own.value.origin == Origin::own && may_override(own, range) &&
+      (range.value.origin == Origin::range || (range.value.origin == Origin::both && is_extension))) {
     if (is_range_later) std::swap(into, from);
-    const bool is_extension = extends(from);
     // In a table that only adds entries, braces have always been text.
     if (!is_extension) {
       into.value.origin = Origin::both;
       fill_placeholders(from, into.value.member_number, diags);
     }
-    override_keys(into.value, std::move(from.value));
+    override_keys(into.value, std::move(from.value), path, diags);
+    for (auto at = index.lower_bound(path); at != index.end() && at->first.size() >= path.size() &&
+                                            std::equal(path.begin(), path.end(), at->first.begin());)
+      at = index.erase(at);
     return is_range_later && !is_extension;
   }
   const bool is_added = (tables && shared && shared->merges_all_keys) || extends(from);
@@ -141,8 +163,8 @@ bool merge_entry(Entry& into, Entry&& from, Path& path, MergeIndex& index, Diags
     into.value.origin = from.value.origin;
     into.value.member_number = from.value.member_number;
     for (Entry& added : into.value.entries)
-      if (const Entry* own = from.value.find(added.key); own && own->value.is(Value::Type::array))
-        added.value.span = own->value.span;
+      if (const Entry* defined = from.value.find(added.key); defined && defined->value.is(Value::Type::array))
+        added.value.span = defined->value.span;
   }
   merge_table(into.value, std::move(from.value), path, index, diags);
   return false;

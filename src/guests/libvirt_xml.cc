@@ -43,10 +43,6 @@ Result<std::string> connect_interface(const std::string& xml, const std::string&
   return xml_text(document);
 }
 
-bool is_reserved_by_libvirt(const std::string& tap) {
-  return tap.starts_with("vnet") || tap.starts_with("macvtap") || tap.starts_with("macvlan");
-}
-
 std::string interface_xml(const VirtualInterface& interface) {
   pugi::xml_document document;
   pugi::xml_node element = document.append_child("interface");

@@ -18,8 +18,6 @@ struct VirtualInterface {
   std::string tap;  ///< if it is not "", libvirt only creates this device, and someone else must plug it in
   bool offloads = true;  ///< false for the userspace datapath, which needs complete checksums from the guest
 };
-/// True if libvirt would replace this name of a tap with one that it generates.
-bool is_reserved_by_libvirt(const std::string& tap);
 std::string interface_xml(const VirtualInterface& interface);
 
 }  // namespace kiln::guests

@@ -10,6 +10,7 @@
 
 #include "base/text.h"
 #include "catalog/catalog.h"
+#include "config/sugar/wiring.h"
 #include "match/lexer.h"
 #include "network/gateways.h"
 #include "network/ports.h"
@@ -138,6 +139,11 @@ class Protection {
   /// A protected row stays with all that is in it, and with the gateways of its switch.
   void keep_whole(const network::Row& row, const std::string& why) {
     keep(row, why);
+    // One table of the configuration may be several rows.
+    for (const char* const suffix : config::kSuffixesOfFurtherRows)
+      if (const network::Row* further =
+              row.parent == nullptr ? model_.find(*row.kind, row.label() + suffix) : nullptr)
+        keep_whole(*further, why);
     const bool is_holder = row.kind == &catalog::logical_switch() || row.kind == &catalog::logical_router();
     for (const network::Row* start : is_holder ? std::set{&row}
                                      : row.kind == &catalog::load_balancer()

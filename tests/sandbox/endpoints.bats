@@ -39,6 +39,24 @@ only() {
     'from = "outside"; to = "a/*"; tcp = "1-65535"; udp = "1-65535"; icmp = true'
 }
 
+@test "a private VIP in an outbound network stays private" {
+  sed -i 's/vips."10.0.9.53:53"/vips."[2001:db8:1::53]:53"/' "$file"
+  only deny 'from = "outside"; to = "load-balancer/ns"; tcp = 53'
+}
+
+@test "a protected table can lose one of its rows, and keeps all when it is removed" {
+  sed -i 's/dns-name = "ns"/protect = true/; 1a address-sets.offices.protect = true' "$file"
+  cp "$file" both.toml
+  kiln sandbox up --ovn 25.03
+  rows() { kiln plan --sandbox --json | jq -r --arg verb "$1" '.changes[] | select(.verb == $verb) | .resource' | grep -E '^(address-set/offices|load-balancer/)' | sort | xargs; }
+  kiln apply --sandbox --auto-approve
+  sed -i 's/"198.51.100.0.24", "192.0.2.7", //; s/\["tcp", "udp"\]/"udp"/' "$file"
+  [ "$(rows delete)" = "address-set/offices.ip6 load-balancer/ns+udp" ]
+  [ -z "$(rows defer)" ]
+  sed '/^address-sets/d; /^load-balancers/d; s/{ from = "$offices", tcp = 22 }, //' both.toml > "$file"
+  [ "$(rows defer)" = "address-set/offices address-set/offices.ip6 load-balancer/ns load-balancer/ns+udp" ]
+}
+
 @test "a trace can start outside" {
   run -0 kiln trace --ovn 25.03 outside b/db tcp/443
   shows "allowed by ACL db/ingress.tcp:443.from:outside"

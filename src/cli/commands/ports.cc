@@ -137,6 +137,9 @@ ExitCode run_ports(const Arguments& arguments, World& world, Screen& screen) {
   std::vector<ListedPort> ports = survey::list_ports(wanted->desired, facts ? &*facts : nullptr);
   if (const Result<> selected = select_ports(arguments, ports); !selected)
     return stop(selected.error().text(), "", ExitCode::usage);
+  if (arguments.format == "incus" && arguments.words.empty() && ports.size() > 1)
+    screen.talk(
+        "warning: these are the devices of one instance with every port; choose its ports with --port\n");
   for (const ListedPort& port : ports)
     if (arguments.format == "incus" && port.attached_on.empty())
       screen.talk(render::unattached_warning(port));

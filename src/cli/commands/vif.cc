@@ -28,6 +28,7 @@
 #include "guests/netavark.h"
 #include "guests/vdsm_hooks.h"
 #include "guests/vif_settings.h"
+#include "model/libvirt_links.h"
 #include "network/ports.h"
 #include "render/ports/port_inventories.h"
 #include "survey/port_list.h"
@@ -234,7 +235,7 @@ Result<> show_interface(const std::string& key, const Arguments& arguments, Worl
   if (const auto node = desired.nodes.find(listed.attached_on); node != desired.nodes.end())
     interface.offloads = node->second.integration_datapath() != "netdev";
   if (!interface.tap.empty() && listed.attached_on.empty()) screen.talk(render::unattached_warning(listed));
-  if (guests::is_reserved_by_libvirt(interface.tap))
+  if (is_reserved_by_libvirt(interface.tap))
     screen.talk("warning: libvirt may ignore the name " + interface.tap +
                 ", because it reserves that prefix. Change `attach` of the workload\n");
   screen.result(guests::interface_xml(interface));

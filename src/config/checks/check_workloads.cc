@@ -9,6 +9,7 @@
 #include "config/checks/check.h"
 #include "config/checks/check_traffic.h"
 #include "config/checks/first_use.h"
+#include "model/libvirt_links.h"
 #include "network/ports.h"
 
 // Workloads, as the configuration has them before their defaults are known.
@@ -121,6 +122,13 @@ void check_workload_keys(const WorkloadSpec& workload, Diags& diags) {
   if (places.has("attach"))
     for (const char* key : {"type", "dhcp", "mtu", "mac"})
       exclude(key, "attach", "kiln does not configure an attached interface");
+  if (is_reserved_by_libvirt(workload.attach))
+    diags
+        .warning("suspicious-value", places.at("attach"),
+                 fmt::format("libvirt gives `{}` to whichever VM starts next, so kiln adds no port for it "
+                             "while it is missing",
+                             workload.attach))
+        .help = "give the VM's interface a fixed name, such as `tap-" + workload.name + '`';
   if (workload.dhcp && places.has("ip") && !places.has("iface-id"))
     exclude("ip", "dhcp", "the workload gets the addresses of its port");
 }

@@ -183,19 +183,6 @@ void TableReader::operator()(const Field& field, TextMap& member) {
   if (places_) replace_places(*places_, prefix, entry->value);
 }
 
-/// An empty table shows that the defaults are not wanted.
-void TableReader::warn_about_lost_defaults(const Entry& entry, const TextMap& defaults, const Span& place) {
-  std::vector<std::string> lost;
-  for (const auto& [key, text] : defaults)
-    if (!entry.value.entries.empty() && !entry.value.find(key)) lost.push_back(in_backticks(key));
-  if (lost.empty()) return;
-  Diag& diag = run_.diags.warning("replaced-default", entry.place(),
-                                  fmt::format("`{}` in {} replaces the whole default table, so it loses {}",
-                                              entry.key, where(), names_in_short(lost)));
-  diag.notes.push_back({.text = "the default table is here", .span = place});
-  diag.help = "repeat the keys that you need here";
-}
-
 void TableReader::read_text_map_entry(const Field& field, const std::vector<std::string>& keys,
                                       const Entry& entry, TextMap& member) {
   if (const auto name = normal_text(Format::northbound_name, entry.key); !name) {
@@ -465,15 +452,6 @@ void TableReader::missing(const Field& field) {
   if (kind_ == "modules") diag.help += ", or check that a range has this name";
 }
 
-void TableReader::refuse_as_default(const Field& field, const Entry& entry) {
-  run_.refused.insert(entry.value.span);
-  run_.diags
-      .error("no-default", entry.key_span,
-             fmt::format("`{}` cannot be set in {}, because no two {}{} can share it", field.name, where(),
-                         defaults_of_, defaults_of_.ends_with("ch") ? "es" : "s"))
-      .help = fmt::format("set it on each {}", defaults_of_);
-}
-
 void TableReader::wrong_type(const Field& field, const Value& value, std::string_view expected) {
   Diag& diag = bad_value("wrong-type", value.span, field.name, seen(value), expected);
   if (field.example.empty()) return;
@@ -549,6 +527,8 @@ std::string TableReader::help_for_key(const Entry& entry) const {
   if (std::string other = help_for(kind_, entry.key, value_of, is_set); !other.empty()) return other;
   const auto near = near_names(entry.key, std::vector<std::string>(known_.begin(), known_.end()));
   if (!near.empty()) return help_for_similar(entry.key, near.front(), table_);
+  if (kind_ == "modules")
+    return fmt::format("to set a variable, write vars = {{ {} = … }}", toml_key(entry.key));
   // [workloads.web.prod]
   const bool of_dots = entry.value.is(Value::Type::table) && !entry.value.in_braces;
   const std::size_t dot = path_.rfind('.');

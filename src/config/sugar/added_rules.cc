@@ -8,8 +8,6 @@
 #include <vector>
 
 #include "base/diag.h"
-#include "base/text.h"
-#include "catalog/catalog.h"
 #include "config/sugar/expand.h"
 #include "config/sugar/shorthands.h"
 #include "config/syntax/value.h"
@@ -30,18 +28,19 @@ Writer writer_of(const Span& place) {
 /// What one writer has of a group.
 struct Share {
   Span place;
+  bool has_ingress = false;
   bool has_egress = false;
 };
 
 std::map<Writer, Share> shares_of(const SecurityGroupSpec& group) {
   std::map<Writer, Share> shares;
-  const auto add = [&](const Span& place, bool is_egress) {
-    shares.try_emplace(writer_of(place), place).first->second.has_egress |= is_egress;
+  const auto share = [&](const Span& place) -> Share& {
+    return shares.try_emplace(writer_of(place), place).first->second;
   };
-  add(group.places.self, false);
-  if (group.filters_egress()) add(group.places.at("egress"), true);
-  for (const SecurityRule& rule : group.ingress) add(rule.places.self, false);
-  for (const SecurityRule& rule : group.egress) add(rule.places.self, true);
+  share(group.places.self);
+  if (group.filters_egress()) share(group.places.at("egress")).has_egress = true;
+  for (const SecurityRule& rule : group.ingress) share(rule.places.self).has_ingress = true;
+  for (const SecurityRule& rule : group.egress) share(rule.places.self).has_egress = true;
   return shares;
 }
 
@@ -50,27 +49,33 @@ bool has_header(const SecurityGroupSpec& group) {
       group.places.keys, [&](const auto& key) { return starts_together(group.places.self, key.second); });
 }
 
-void warn_about_unused_group(Expansion& to, const SecurityGroupSpec& group) {
-  constexpr std::size_t kMostSuggestions = 100;  // each one compares all names
-  Diag& diag = to.diags().warning(
-      "ignored-setting", group.places.self,
-      fmt::format("this adds a rule to security group `{}`, which has no ports and no table of its own",
-                  group.name));
-  diag.help = "check the name of the group";
-  if (to.diags().size() > kMostSuggestions) return;
-  std::vector<std::string> names;
-  for (const auto& [name, other] : to.desired().security_groups)
-    if (name != group.name) names.push_back(name);
-  if (const auto near = near_names(group.name, names); !near.empty())
-    diag.help = "did you mean `" + near.front() + "`?";
+/// A group without a header belongs to the instance that it is named after, or else to a file that has rules
+/// for both directions. Failing that, it may belong to any.
+std::vector<Share> likely_owners(const SecurityGroupSpec& group, const std::map<Writer, Share>& shares) {
+  std::vector<Share> named;
+  std::vector<Share> all;
+  for (const auto& [writer, share] : shares) {
+    const std::string instance = writer.second.substr(writer.second.rfind('/') + 1);  // npos + 1 is 0
+    if (!instance.empty() && group.name.contains(instance)) named.push_back(share);
+    all.push_back(share);
+  }
+  const auto complete =
+      std::ranges::find_if(all, [](const Share& share) { return share.has_ingress && share.has_egress; });
+  if (!named.empty()) return named;
+  return complete == all.end() ? all : std::vector{*complete};
 }
 
 }  // namespace
 
-void check_added_rules(Expansion& to, const SecurityGroupSpec& group,
-                       const std::vector<std::string>& members) {
+void check_added_rules(Expansion& to, const SecurityGroupSpec& group, bool has_members) {
   const bool is_defined = has_header(group);
-  if (!is_defined && members.empty()) warn_about_unused_group(to, group);
+  if (!is_defined && !has_members)
+    to.diags()
+        .warning(
+            "stray-exception", group.places.self,
+            fmt::format("this adds a rule to security group `{}`, which has no ports and no table of its own",
+                        group.name))
+        .help = "correct the name of the group, or remove the rule";
   const std::map<Writer, Share> shares = shares_of(group);
   if (shares.size() < 2) return;
   if (!is_defined && shares.begin()->first.first == shares.rbegin()->first.first) {
@@ -83,15 +88,8 @@ void check_added_rules(Expansion& to, const SecurityGroupSpec& group,
     return;
   }
   if (!group.filters_egress()) return;
-  // Without a header, the group belongs to the files that put ports into it. Failing that, it may be any.
-  std::map<Writer, Share> owners;
-  const auto add_owner = [&](const Span& place) {
-    if (const auto share = shares.find(writer_of(place)); share != shares.end()) owners.insert(*share);
-  };
-  if (is_defined) add_owner(group.places.self);
-  for (const std::string& key : is_defined ? std::vector<std::string>() : members)
-    add_owner(to.desired().find(catalog::logical_switch_port(), key)->places.at("security-groups"));
-  for (const auto& [writer, owner] : owners.empty() ? shares : owners) {
+  for (const Share& owner :
+       is_defined ? std::vector{shares.at(writer_of(group.places.self))} : likely_owners(group, shares)) {
     if (owner.has_egress) continue;
     Diag& diag = to.diags().error(
         "closes-egress", group.places.at("egress"),
@@ -100,7 +98,8 @@ void check_added_rules(Expansion& to, const SecurityGroupSpec& group,
             group.name));
     diag.notes.push_back({.text = "the group is defined here", .span = owner.place});
     diag.help =
-        "remove the rule, because the group allows all egress; or limit egress where the group is defined";
+        "remove the rule, because the group allows all egress; or write `egress` under [security-groups." +
+        group.name + "] where it is defined";
     return;
   }
 }

@@ -99,8 +99,14 @@ PrefixSet EndpointNetworks::outside() const {
   for (const char* const local : {"224.0.0.0/3", "fe80::/10", "ff00::/8"})
     networks.erase(valid_prefix(local));
   for (const network::Row& on : model_.all(catalog::logical_switch()))
-    if (model_.localnets_of(on).empty())
+    if (model_.localnets_of(on).empty()) {
       for (const Prefix& subnet : subnets_of(model_, *on.spec())) networks.erase(subnet);
+      // ovn-northd takes dynamic addresses from these.
+      if (const auto subnet = Prefix::parse(on.entry("other-config", "subnet"))) networks.erase(*subnet);
+      if (const auto prefix = Prefix::parse(on.entry("other-config", "ipv6_prefix"));
+          prefix && prefix->address.v6)
+        networks.erase({prefix->address, 64});
+    }
   for (const auto& [key, port] : desired_.rows_of(catalog::logical_switch_port()))
     for (const Ip& ip : ips_of(port))
       if (networks.contains(ip)) networks.erase(Prefix::of(ip));

@@ -90,6 +90,17 @@ TEST(RuleEndpoints, outside_has_no_logical_network) {
               AllOf(Contains("10.0.1.8/29"), Contains("192.0.0.0/3"), Not(Contains("10.0.1.0/29"))));
 }
 
+TEST(RuleEndpoints, a_dynamic_address_is_not_outside_and_cannot_be_subtracted) {
+  const std::string dynamic =
+      "[switches.d]\nother-config.subnet = '128.0.0.0/24'\nports.p = { addresses = ['dynamic'], "
+      "security-groups = 'g' }\n[security-groups.g]\n";
+  EXPECT_THAT(row(with(dynamic + "ingress = [{ from = 'outside' }]"), catalog::address_set(), "outside.edge")
+                  .texts("addresses"),
+              Contains("128.0.1.0/24"));
+  EXPECT_THAT(findings(with(dynamic + "ingress = [{ from = '@g', except = 's/a' }]")),
+              ElementsAre(HasSubstr("addresses of port `d/p`")));
+}
+
 TEST(SplitRows, a_set_with_both_versions_serves_rules_and_plain_matches) {
   EXPECT_EQ(match_of("{ from = '$offices' }"), "(ip4.src == $offices || ip6.src == $offices.ip6)");
   const Loaded loaded = with(
@@ -134,6 +145,7 @@ TEST(Outbound, refuses_what_it_cannot_filter) {
   };
   const std::string vip = "\n[load-balancers.l]\nrouter = 'r'\nvips.'[2001:db8:f::80]:80' = 's/b'";
   EXPECT_THAT(problems("outbound = '::/0'"), IsEmpty());
+  EXPECT_THAT(problems("outbound = '::/0'\nsource-check = false"), ElementsAre(HasSubstr("forged source")));
   EXPECT_THAT(problems("outbound = 'fd00:9::/64'"), ElementsAre(StartsWith("bad-address")));
   EXPECT_THAT(problems("outbound = '::/0'" + vip),
               ElementsAre(HasSubstr("2001:db8:f::80 leads to fd00:1::3")));

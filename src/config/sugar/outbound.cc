@@ -42,7 +42,7 @@ class OutboundFilter {
                                [&](const std::string& text) { return valid_prefix(text).address.v6 == v6; }))
         outside.erase({{v6, 0}, 0});
     std::optional<network::PeerAddresses> sources;
-    PrefixSet gateways;
+    PrefixSet routers_own;
     for (const network::Link* link : links) {
       const PrefixSet closed = closed_networks(*link);
       if (closed.empty()) continue;
@@ -60,11 +60,13 @@ class OutboundFilter {
       to_.at(uplink_.places.at("outbound"), "uplink of router " + router_.name);
       for (const Prefix& network : closed.networks()) all_.insert(network);
       for (const Ip& ip : ips_of(*link->router_port))
-        if (closed.contains(ip)) gateways.insert(Prefix::of(ip));
+        if (closed.contains(ip)) routers_own.insert(Prefix::of(ip));
     }
     check_entries();
     check_translations(inside);
-    if (!all_.empty()) admit_at_uplink(gateways);
+    for (const network::Translation& translation : to_.model().translations().all())
+      if (all_.contains(translation.outer.ip)) routers_own.insert(Prefix::of(translation.outer.ip));
+    if (!all_.empty()) admit_at_uplink(routers_own);
   }
 
  private:
@@ -88,13 +90,14 @@ class OutboundFilter {
                     {"action", action}});
   }
 
-  /// The router itself, and OVN's DNS responder, would get these packets before the ACLs of the switches.
-  void admit_at_uplink(const PrefixSet& gateways) {
+  /// The router, with its own and its translated addresses, and OVN's DNS responder would get these packets
+  /// before the ACLs of the switches.
+  void admit_at_uplink(const PrefixSet& routers_own) {
     const std::string on = "uplink." + router_.name;
     const std::string from_outside = "inport == " + match_string(on + "-localnet") + " && ";
     const std::string targets = as_peers(all_).term("dst");
     std::vector<std::string> refused{targets + " && udp.src == 53 && udp.dst == 53"};
-    if (!gateways.empty()) refused.push_back(as_peers(gateways).term("dst"));
+    if (!routers_own.empty()) refused.push_back(as_peers(routers_own).term("dst"));
     add_acl(on + "/inbound.replies", "from-lport", network::kInfrastructurePriority, from_outside + targets,
             "allow");
     add_acl(on + "/inbound.not-replies", "from-lport", network::kRulePriority,
@@ -102,6 +105,13 @@ class OutboundFilter {
   }
 
   void check_entries() {
+    if (!uplink_.source_check)
+      to_.diags()
+          .error("conflicting-settings", uplink_.places.at("source-check"),
+                 "without `source-check`, a forged source would pass the filter of `outbound`")
+          .help =
+          "remove `source-check`, or list the networks in `inbound` and protect their ports with security "
+          "groups";
     for (const std::string& text : uplink_.outbound)
       if (!all_.overlaps(valid_prefix(text)))
         to_.diags()

@@ -267,6 +267,13 @@ bool is_range(std::string_view name) {
   return parse_range(name).has_value();
 }
 
+bool fits_pattern_of(std::string_view range, std::string_view name) {
+  const std::optional<Range> parsed = parse_range(range);
+  if (!parsed || !name.starts_with(parsed->before)) return false;
+  name.remove_prefix(parsed->before.size());
+  return name.ends_with(parsed->after) && number_of(name.substr(0, name.size() - parsed->after.size()));
+}
+
 bool expand_ranges_in(Value& table, const std::string& key, Ranges& ranges, Diags& diags) {
   Expander expander(ranges, diags);
   expander.expand(table, {key});
@@ -284,8 +291,12 @@ bool expand_ranges(Value& root, Ranges& ranges, Diags& diags) {
     if (Value* const table = table_in(root, named)) expander.expand(*table, {named});
   if (Value* const switches = table_in(root, "switches"))
     for (Entry& on : switches->entries)
-      if (Value* const ports = table_in(on.value, "ports"))
+      if (Value* const ports = table_in(on.value, "ports")) {
+        for (const Entry& port : ports->entries)
+          if (has_brackets(port.key) && port.value.find("security-groups"))
+            ranges.filtered_ports.emplace(on.key, std::pair(port.key, port.place()));
         expander.expand(*ports, {"switches", on.key, "ports"});
+      }
   return expander.complete();
 }
 

@@ -1,9 +1,11 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/diag.h"
@@ -29,6 +31,8 @@ struct Ranges {
   std::size_t octets = 0;     ///< of keys and texts, roughly: a small file must not fill the memory
   std::set<Span> places;      ///< in blocks that stand for several names
   std::size_t instances = 0;  ///< of modules
+  /// The names and places of the ranges of ports that have `security-groups`, by switch.
+  std::multimap<std::string, std::pair<std::string, Span>> filtered_ports;
 
   /// True once a limit is exceeded, which has been reported.
   bool is_exhausted() const;
@@ -45,6 +49,9 @@ void fill_placeholders(Entry& member, int number, Diags& diags);
 
 /// True for a name such as `vm[1-3]`.
 bool is_range(std::string_view name);
+
+/// True if the range would have this name with other bounds.
+bool fits_pattern_of(std::string_view range, std::string_view name);
 
 /// The names that a range such as `a/vm[1-3]` stands for. Any other text stands for itself. Nothing if the
 /// range ends before it begins or has more than `most` names.

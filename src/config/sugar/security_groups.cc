@@ -154,11 +154,24 @@ class GroupRules {
   /// OVN lets the replies to its probes pass the ACLs before load balancing, but not those after it.
   void allow_health_checks() {
     network::PeerAddresses monitors;
+    network::PeerAddresses backends;
     for (const RowSpec* port : members_)
       for (const Ip& ip : ips_of(*port))
         if (const auto found = inputs_.backends.find(ip); found != inputs_.backends.end())
-          for (const Ip& source : found->second.monitors) monitors.add(source.v6, source.text());
-    if (!monitors.empty()) add_exception("egress", "health-check", monitors.term("dst"));
+          for (const Ip& source : found->second.monitors) {
+            monitors.add(source.v6, source.text());
+            backends.add(ip.v6, ip.text());
+          }
+    if (monitors.empty()) return;
+    // The other members may be on a network from which such an address is outside.
+    const bool has_others = std::ranges::any_of(members_, [&](const RowSpec* port) {
+      return std::ranges::none_of(ips_of(*port), [&](const Ip& ip) {
+        return backends.by_version.at(ip.v6 ? 1 : 0).contains(ip.text());
+      });
+    });
+    add_exception(
+        "egress", "health-check",
+        monitors.term("dst") + (has_others && to_.has_defaults(5) ? " && " + backends.term("src") : ""));
   }
 
   void add_exception(const std::string& side, const char* name, const std::string& match,
@@ -229,13 +242,16 @@ class GroupRules {
       for (const std::string& set : inputs_.outside->by_version.at(v6 ? 1 : 0)) peers.add(v6, set);
   }
 
-  /// kiln subtracts the addresses itself, because OVN multiplies the flows for each value of a `!=`. The
-  /// result is empty after an error.
+  /// kiln subtracts the addresses itself, because OVN multiplies the flows for each value of a `!=`.
   network::PeerAddresses without_exceptions(const SecurityRule& rule, const network::PeerAddresses& peers) {
     const Span& place = rule.places.at("except");
     PrefixSet left = peers.is_everything ? PrefixSet::everything() : PrefixSet();
-    for (const std::string& text : rule.peers)
+    for (const std::string& text : rule.peers) {
       for (const Prefix& network : inputs_.networks.of(text).networks()) left.insert(network);
+      for (const RowSpec* port :
+           text.starts_with('@') ? find_ports(to_.desired(), text).value_or(Members()) : Members())
+        if (network::is_dynamic(*port)) refuse_unknown_address(*port, place);
+    }
     for (const std::set<std::string>& constants : peers.by_version)
       for (const std::string& constant : constants)
         if (const std::optional<Prefix> network = Prefix::parse(constant)) left.insert(*network);
@@ -243,7 +259,7 @@ class GroupRules {
       if (network::PeerAddresses unused; !read_peer(text, place, unused)) return {};
       for (const Prefix& network : inputs_.networks.of(text).networks()) left.erase(network);
       for (const RowSpec* port : find_ports(to_.desired(), text).value_or(Members()))
-        if (!leave_out_port(*port, place, left)) return {};
+        leave_out_port(*port, place, left);
     }
     if (left.networks().size() <= kMostRuleNetworks) return as_peers(left);
     to_.diags()
@@ -255,20 +271,21 @@ class GroupRules {
   }
 
   /// A port can also send from a link-local address of its choice, and from those that it shares.
-  bool leave_out_port(const RowSpec& port, const Span& place, PrefixSet& left) {
+  void leave_out_port(const RowSpec& port, const Span& place, PrefixSet& left) {
     left.erase(valid_prefix("fe80::/10"));
     for (const SharedAddress& address : shared_)
       if (std::ranges::count(address.users, &port) > 0) left.erase(Prefix::of(address.ip));
     const std::vector<Ip> ips = ips_of(port);
     for (const Ip& ip : ips) left.erase(Prefix::of(ip));
-    if (ips.empty())
-      to_.diags()
-          .error(
-              "bad-address", place,
-              fmt::format("port `{}` has no IP address in the configuration, so the rule cannot leave it out",
-                          port.key()))
-          .help = "give it an `ip`, or leave out its network";
-    return !ips.empty();
+    if (ips.empty() || network::is_dynamic(port)) refuse_unknown_address(port, place);
+  }
+
+  void refuse_unknown_address(const RowSpec& port, const Span& place) {
+    to_.diags()
+        .error("bad-address", place,
+               fmt::format("`except` needs the addresses of port `{}`, which are not in the configuration",
+                           port.key()))
+        .help = "give it an `ip`, or name its network";
   }
 
   /// Returns false after an error. A peer without any address is an error, since it must not mean all.
@@ -412,7 +429,7 @@ void expand_group_members(Expansion& to) {
   }
   FirstUse names;
   for (const auto& [name, group] : desired.security_groups) {
-    check_added_rules(to, group, members[name]);
+    check_added_rules(to, group, !members[name].empty());
     if (const auto* first = names.claim(port_group_name(name), name, group.places.self)) {
       report_twice(
           to.diags(), "bad-name", group.places.self,

@@ -67,9 +67,8 @@ CheckedBackends checked_backends(Desired& desired);
 bool may_allocate_addresses(const Desired& desired);
 
 bool has_rows_to_split(const Desired& desired);
-/// Reports the rules that a file cannot add to a group. `members` are the keys of the group's ports.
-void check_added_rules(Expansion& to, const SecurityGroupSpec& group,
-                       const std::vector<std::string>& members);
+/// Reports the rules that a file cannot add to a group.
+void check_added_rules(Expansion& to, const SecurityGroupSpec& group, bool has_members);
 /// Filters the networks in `outbound` of a router's uplink. `inside` are the sources that no packet from
 /// outside has.
 void admit_only_replies(Expansion& to, const RowSpec& router, const std::vector<const network::Link*>& links,

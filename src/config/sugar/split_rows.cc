@@ -22,7 +22,7 @@
 #include "model/traffic.h"
 
 // Tables that OVN needs as several rows: an address set with both IP versions, and a load balancer with
-// several protocols. The first row keeps the name of the table, so that adding to the list leaves it alone.
+// several protocols. The row for IPv4, or for the first of TCP, UDP and SCTP, keeps the name of the table.
 
 namespace kiln::config {
 namespace {
@@ -49,11 +49,13 @@ RowSpec* add_twin(Expansion& to, const RowSpec& row, const std::string& suffix, 
   if (twin == nullptr) return nullptr;
   *twin = row;
   twin->name += suffix;
+  twin->protect = false;  // or the list could not shrink; the planner keeps it with the first row
   if (!twin->moved.empty()) twin->moved += suffix;
   for (const RowKind* kind : catalog::kinds_in(*row.kind))
     for (const RowSpec* child : to.desired().rows_in(row, *kind)) {
       RowSpec copy = *child;
       copy.parent = twin->name;
+      copy.protect = false;
       if (!copy.moved.empty()) copy.moved.insert(std::min(copy.moved.find('/'), copy.moved.size()), suffix);
       to.rows(*kind).emplace(copy.key(), copy);
     }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <map>
 #include <optional>
 #include <set>
@@ -66,6 +67,8 @@ std::string port_group_name(std::string security_group);
 
 /// Ends the name of the row with the IPv6 addresses of an address set that has both IP versions.
 inline constexpr const char* kIp6SetSuffix = ".ip6";
+/// What the further rows of an address set or a load balancer add to its name.
+inline constexpr std::array kSuffixesOfFurtherRows{kIp6SetSuffix, "+udp", "+sctp"};
 /// Starts the name of the address set for `outside` in rules.
 inline constexpr std::string_view kOutsideSet = "outside.";
 /// An unused name for the address set that belongs to `label`. OVN allows only letters, digits, `_` and `.`.

@@ -4,6 +4,7 @@
 
 #include "model/fact.h"
 #include "model/id.h"
+#include "model/libvirt_links.h"
 #include "model/look.h"
 #include "model/spec.h"
 #include "ovsdb/operation.h"
@@ -63,6 +64,10 @@ StoppedGuests stopped_guests(const Desired& desired, const Facts& facts) {
       if (const std::string state = state_of_attached(workload, desired, facts); !state.empty())
         stopped[name] = "interface " + workload.attach + ' ' + state + " on " + workload.node;
   return stopped;
+}
+
+bool may_add_in_advance(const Facts& facts, const HostName& host, const std::string& link) {
+  return !is_attachment_recorded(facts, host, link) && !is_reserved_by_libvirt(link);
 }
 
 }  // namespace kiln::resources

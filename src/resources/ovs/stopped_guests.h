@@ -28,4 +28,7 @@ ovsdb::Mutate forget_attachment(const std::string& link);
 using StoppedGuests = std::map<std::string, std::string>;
 StoppedGuests stopped_guests(const Desired& desired, const Facts& facts);
 
+/// False if the port of a missing interface was added before, or if its name may go to another guest.
+bool may_add_in_advance(const Facts& facts, const HostName& host, const std::string& link);
+
 }  // namespace kiln::resources

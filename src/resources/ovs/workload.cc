@@ -259,7 +259,7 @@ class Workload : public Resource {
     // Another tool may create the port of `iface-id` only when the guest starts.
     const bool awaits_port = !spec().iface_id.empty() && !facts.unknown(kCluster, switch_ports_look()) &&
                              !row_named(facts, kCluster, switch_ports_look(), port_);
-    if (is_stopped_) return row || awaits_port || is_attachment_recorded(facts, host(), spec().attach);
+    if (is_stopped_) return row || awaits_port || !may_add_in_advance(facts, host(), spec().attach);
     return row && column(*row, "external_ids").at("iface-id") == port_;
   }
 
