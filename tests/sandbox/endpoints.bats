@@ -51,7 +51,7 @@ only() {
   rows() { kiln plan --sandbox --json | jq -r --arg verb "$1" '.changes[] | select(.verb == $verb) | .resource' | grep -E '^(address-set/offices|load-balancer/)' | sort | xargs; }
   kiln apply --sandbox --auto-approve
   sed -i 's/"198.51.100.0.24", "192.0.2.7", //; s/\["tcp", "udp"\]/"udp"/' "$file"
-  [ "$(rows delete)" = "address-set/offices.ip6 load-balancer/ns+udp" ]
+  [ "$(rows remove)" = "address-set/offices.ip6 load-balancer/ns+udp" ]
   [ -z "$(rows defer)" ]
   sed '/^address-sets/d; /^load-balancers/d; s/{ from = "$offices", tcp = 22 }, //' both.toml > "$file"
   [ "$(rows defer)" = "address-set/offices address-set/offices.ip6 load-balancer/ns load-balancer/ns+udp" ]

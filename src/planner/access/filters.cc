@@ -9,6 +9,7 @@
 
 #include "base/ip.h"
 #include "catalog/catalog.h"
+#include "config/sugar/wiring.h"
 #include "match/expression.h"
 #include "match/parse.h"
 #include "match/relation.h"
@@ -246,6 +247,8 @@ void add_address_set_access(AccessReview& review) {
     const auto known = uses->find(set.id.name);
     const bool is_new = set.verb == Verb::create;
     const SetUse use = known == uses->end() ? SetUse{.allows = !is_new, .denies = false} : known->second;
+    // The rule that names `outside` is listed itself.
+    if (is_new && !set.shorthand.empty() && set.id.name.starts_with(config::kOutsideSet)) continue;
     if (is_new && (!use.allows || gained_elements(*entries).empty())) continue;
     AccessChange& change = review.add(access_subject(kind, set.id), "addresses", entries->span);
     change.before = lost_elements(*entries);
