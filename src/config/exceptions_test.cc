@@ -216,6 +216,15 @@ TEST(RangeMembers, two_tables_cannot_set_one_option_in_any_order) {
   }
 }
 
+TEST(RangeMembers, two_files_cannot_define_one_bridge_of_a_member) {
+  EXPECT_THAT(found(loaded({{"kiln.toml",
+                             "include = ['a.toml', 'b.toml']\nca.passphrase.env = "
+                             "'P'\nnodes.'n[1-3]'.address = '192.0.2.{n}'"},
+                            {"a.toml", "nodes.n1.bridges.br-ex.port = 'eth1'"},
+                            {"b.toml", "nodes.n1.bridges.br-ex.physnet = 'public'"}})),
+              ElementsAre("duplicate-definition at b.toml:1, a.toml:1"));
+}
+
 TEST(RangeMembers, another_module_cannot_override_one) {
   EXPECT_THAT(found(loaded({{"kiln.toml", "modules = { a.source = 'a.toml', b.source = 'b.toml' }"},
                             {"a.toml", "switches.s = { subnet = '10.0.0.0/24', ports.'p[1-2]' = {} }"},
@@ -231,6 +240,12 @@ TEST(RangeMembers, an_exception_without_its_member_gets_a_warning) {
   EXPECT_THAT(found(tenants(kGroup, port + "security-groups = []\n[modules.t2.vars]\ncount = 1")), IsEmpty());
   EXPECT_THAT(found(tenants(kGroup, port + "[modules.t2]\nenabled = false")),
               ElementsAre("stray-exception at kiln.toml:4"));
+  EXPECT_THAT(found(tenants(kGroup,
+                            "[modules.finance]\nsource = 'm.toml'\nenabled = "
+                            "false\n[switches.finance-web.ports.p]\nip = '10.9.0.1'")),
+              ElementsAre("stray-exception at kiln.toml:7"));
+  EXPECT_THAT(found(tenants(kGroup, "[switches.t3]\nphysnet = 'lan'")),
+              testing::Not(testing::Contains(HasSubstr("stray"))));
   EXPECT_THAT(found(tenants(kGroup, "[switches.t3]\nsubnet = '10.3.0.0/24'")), IsEmpty());
 }
 

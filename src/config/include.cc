@@ -59,8 +59,12 @@ class Includer {
 
   /// Adds the instances of modules that the files declare.
   Document finish() {
+    std::vector<Instance> instances = instances_.instances();
+    std::vector<std::string> disabled;
+    for (const Instance& instance : instances)
+      if (!instance.enabled) disabled.push_back(instance.name);
     ExpandedModules modules =
-        expand_modules(instances_.instances(), modules_, skips_empty_, document_.ranges, diags_);
+        expand_modules(std::move(instances), modules_, skips_empty_, document_.ranges, diags_);
     for (const Value& pattern : deep_patterns_) warn_about_levels(pattern);
     if (diags_.has_errors()) modules_.read_all(module_sources_);
     document_.whole = document_.whole && instances_.is_complete() && modules.is_whole;
@@ -68,7 +72,8 @@ class Includer {
     if (!document_.root) return std::move(document_);
     for (Value& tree : modules.trees) merge(*document_.root, std::move(tree), merged_, diags_);
     modules.renames.apply(*document_.root, diags_);
-    if (!diags_.has_errors()) warn_about_stray_exceptions(*document_.root, document_.ranges, diags_);
+    if (!diags_.has_errors())
+      warn_about_stray_exceptions(*document_.root, document_.ranges, disabled, diags_);
     return std::move(document_);
   }
 

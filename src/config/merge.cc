@@ -98,7 +98,13 @@ void override_keys(Value& table, Value&& own, Path& path, Diags& diags) {
     const auto known = positions.find(entry.key);
     Entry& old = known == positions.end() ? table.entries.emplace_back() : table.entries[known->second];
     path.push_back(entry.key);
-    if (known != positions.end() && entry.value.is(Value::Type::table) && old.value.is(Value::Type::table)) {
+    const SharedTable* shared = find_shared_table(path);
+    const bool is_open =
+        old.value.origin != Value::Origin::both ||
+        (shared != nullptr && (shared->merges_all_keys || shared->is_extended_by(entry.value) ||
+                               shared->is_extended_by(old.value)));
+    if (known != positions.end() && is_open && entry.value.is(Value::Type::table) &&
+        old.value.is(Value::Type::table)) {
       old.key_span = entry.key_span;
       override_keys(old.value, std::move(entry.value), path, diags);
     } else if (old.value.origin == Value::Origin::both) {

@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <map>
 #include <ranges>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "base/diag.h"
@@ -43,42 +43,54 @@ bool could_extend(const Value& table, const Value& other) {
   });
 }
 
-/// A table with `essential` is complete, so it is no exception.
-void warn_about_names(const Entry& block, const char* essential, Diags& diags) {
+/// A table with one of these keys is complete, so it is no exception.
+bool is_complete(const Value& table) {
+  return std::ranges::any_of(std::array{"subnet", "physnet", "uplink", "vips"},
+                             [&](const char* key) { return table.find(key) != nullptr; });
+}
+
+void warn_about_names(const Entry& block, const std::vector<std::string>& disabled, Diags& diags) {
   constexpr std::size_t kMostCompared = 100;  // each one is compared with all names
+  const auto is_of_module = [](const Entry& entry) { return !entry.place().file.instance().empty(); };
   std::map<std::string, const Value*> of_modules;
+  std::vector<std::string> names;
   std::vector<const Entry*> others;
   for (const Entry& entry : block.value.entries)
-    if (std::ranges::any_of(entry.value.entries,
-                            [](const Entry& key) { return !key.key_span.file.instance().empty(); }) ||
-        !entry.place().file.instance().empty())
+    if (is_of_module(entry) || std::ranges::any_of(entry.value.entries, is_of_module)) {
       of_modules.emplace(entry.key, &entry.value);
-    else if (!entry.value.entries.empty() && entry.value.find(essential) == nullptr)
+      if (block.key == "routers" || is_complete(entry.value)) names.push_back(entry.key);
+    } else if (!entry.value.entries.empty() && !is_complete(entry.value)) {
       others.push_back(&entry);
-  std::vector<std::string> names;
-  for (const auto& [name, table] : of_modules)
-    if (table->find(essential) != nullptr) names.push_back(name);
-  for (const Entry* entry : std::views::take(others, kMostCompared))
-    if (const auto near = near_names(entry->key, names);
-        !near.empty() && could_extend(entry->value, *of_modules.at(near.front())))
-      diags
-          .warning(
-              "stray-exception", entry->place(),
-              fmt::format("no module defines [{}.{}], so this table is a new object", block.key, entry->key))
-          .help =
-          fmt::format("correct the name, which resembles `{}`, or remove the table if its instance is gone",
-                      near.front());
+    }
+  for (const Entry* entry : std::views::take(others, kMostCompared)) {
+    const auto gone = std::ranges::find_if(disabled, [&](const std::string& name) {
+      return ('-' + entry->key + '-').contains('-' + name + '-');
+    });
+    const std::vector<std::string> near = near_names(entry->key, names);
+    if (gone == disabled.end() && (near.empty() || !could_extend(entry->value, *of_modules.at(near.front()))))
+      continue;
+    diags
+        .warning(
+            "stray-exception", entry->place(),
+            fmt::format("no module defines [{}.{}], so this table is a new object", block.key, entry->key))
+        .help =
+        gone != disabled.end()
+            ? fmt::format("remove it, because instance `{}` is disabled", *gone)
+            : fmt::format(
+                  "correct the name, which resembles `{}`, or remove the table if its instance is gone",
+                  near.front());
+  }
 }
 
 }  // namespace
 
-void warn_about_stray_exceptions(const Value& root, const Ranges& ranges, Diags& diags) {
+void warn_about_stray_exceptions(const Value& root, const Ranges& ranges,
+                                 const std::vector<std::string>& disabled, Diags& diags) {
   if (const Entry* switches = root.find("switches"))
     for (const Entry& on : switches->value.entries) warn_about_ports(on, ranges, diags);
   if (ranges.instances == 0) return;
-  for (const auto& [key, essential] :
-       {std::pair("switches", "subnet"), std::pair("routers", "uplink"), std::pair("load-balancers", "vips")})
-    if (const Entry* block = root.find(key)) warn_about_names(*block, essential, diags);
+  for (const char* const key : {"switches", "routers", "load-balancers"})
+    if (const Entry* block = root.find(key)) warn_about_names(*block, disabled, diags);
 }
 
 }  // namespace kiln::config

@@ -16,6 +16,7 @@ deny() { add "checks = [{ from = '$1', to = '$2', udp = '$3', expect = 'deny' }]
 # bats test_tags=each-release
 @test "security groups drop datagrams from port 53, and a denial fails on a release where they cannot" {
   add 'security-groups.db.ingress = []' 'switches.b.ports.b2.ip = "10.0.2.12"' "$uplink" 'routers.r.floating-ips."203.0.113.11" = "b/b1"'
+  add 'defaults.switch.dns-servers = []'
   cp "$file" plain
   for release in "${releases[@]}"; do
     cp plain "$file"

@@ -92,7 +92,7 @@ identities() { ovn-nbctl --bare --columns=_uuid,addresses list Logical_Switch_Po
   run -0 kiln plan
   shows "security group t02-app*tcp = 8081*kiln.toml:$line"
   run -0 kiln trace --ovn 25.03 shared/metrics t02-app/app1 tcp/8081
-  shows "allowed by ACL*kiln.toml:$line"
+  shows "kiln.toml:$line*allowed by ACL t02_app"
   apply
   assert_converged
 }

@@ -17,6 +17,7 @@
 #include "config/sugar/endpoints.h"
 #include "model/spec.h"
 #include "model/traffic.h"
+#include "network/ports.h"
 
 namespace kiln::config {
 namespace {
@@ -81,7 +82,7 @@ void check_form_of_endpoint(const std::string& key, const std::string& text, con
         .help = fmt::format("write {} for the host, or {} for the network", prefix->address.text(),
                             cidr_text(prefix->network()));
   if (const auto sets = find_sets(desired, text);
-      !sets.empty() && !sets.front()->texts("addresses").empty() && networks_in(sets).empty())
+      !sets.empty() && !network::address_entries(*sets.front()).empty() && networks_in(sets).empty())
     diags.error("bad-address", place, "address set " + in_backticks(text) + " holds MAC addresses").help =
         "use a set of IP addresses";
   if (key == "from" && names_translation(selector, desired) && has_translation(selector, desired))

@@ -60,7 +60,7 @@ std::vector<const RowSpec*> find_sets(const Desired& desired, const std::string&
 PrefixSet networks_in(const std::vector<const RowSpec*>& sets) {
   PrefixSet networks;
   for (const RowSpec* set : sets)
-    for (const std::string& entry : set->texts("addresses"))
+    for (const std::string& entry : network::address_entries(*set))
       if (const std::optional<Prefix> network = Prefix::parse(entry)) networks.insert(*network);
   return networks;
 }

@@ -145,6 +145,16 @@ TEST(Outbound, refuses_what_it_cannot_filter) {
   };
   const std::string vip = "\n[load-balancers.l]\nrouter = 'r'\nvips.'[2001:db8:f::80]:80' = 's/b'";
   EXPECT_THAT(problems("outbound = '::/0'"), IsEmpty());
+  for (const char* const around :
+       {"[routers.r.routes.x]\nip-prefix = 'fd00:1::80/121'\nnexthop = 'fd00:1::2'",
+        "[routers.r.policies.x]\npriority = 9\nmatch = 'ip6'\naction = 'reroute'\nnexthops = ['fd00:1::2']",
+        "[routers.r.floating-ips]\n'fd00:1::77' = 's/b'",
+        "[load-balancers.l]\nrouter = 'r'\nvips.'[fd00:1::2]:80' = 's/b'",
+        "[switches.v]\nsubnet = 'fd00:2::/64'\nrouter = 'r'\nphysnet = 'lan'"})
+    EXPECT_THAT(problems(std::string("outbound = '::/0'\n") + around),
+                ElementsAre(StartsWith("conflicting-settings")))
+        << around;
+  EXPECT_THAT(problems("outbound = '::/0'\ngateway = '2001:db8:f::1'"), IsEmpty());
   EXPECT_THAT(problems("outbound = '::/0'\nsource-check = false"), ElementsAre(HasSubstr("forged source")));
   EXPECT_THAT(problems("outbound = 'fd00:9::/64'"), ElementsAre(StartsWith("bad-address")));
   EXPECT_THAT(problems("outbound = '::/0'" + vip),

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <optional>
 #include <set>
 #include <string>
@@ -43,9 +44,16 @@ class OutboundFilter {
         outside.erase({{v6, 0}, 0});
     std::optional<network::PeerAddresses> sources;
     PrefixSet routers_own;
+    std::set<Uuid> datapaths{to_.model().at(router_).uuid};
     for (const network::Link* link : links) {
       const PrefixSet closed = closed_networks(*link);
       if (closed.empty()) continue;
+      datapaths.insert(link->on->uuid);
+      std::ranges::copy(network::networks_of(*link->router_port), std::back_inserter(subnets_));
+      // The gateway's node would judge the replies, and it does not have their state.
+      if (!to_.model().localnets_of(*link->on).empty())
+        refuse(fmt::format("switch `{}` is on a physical network", link->on->label()),
+               link->on->place("physnet"), "its subnet");
       if (!sources)
         sources = add_address_sets(to_, set_name_for("outside_of.", router_.name, to_.desired()), outside);
       const std::string key = fmt::format("{}/inbound.{}", link->on->label(), router_.name);
@@ -63,9 +71,17 @@ class OutboundFilter {
         if (closed.contains(ip)) routers_own.insert(Prefix::of(ip));
     }
     check_entries();
+    check_routes();
     check_translations(inside);
-    for (const network::Translation& translation : to_.model().translations().all())
-      if (all_.contains(translation.outer.ip)) routers_own.insert(Prefix::of(translation.outer.ip));
+    for (const network::Translation& vip : to_.model().translations().all()) {
+      if (!all_.contains(vip.outer.ip) ||
+          std::ranges::none_of(datapaths, [&](const Uuid& one) { return vip.datapaths().contains(one); }))
+        continue;
+      routers_own.insert(Prefix::of(vip.outer.ip));
+      if (!to_.model().ports_with(vip.outer.ip).empty())
+        refuse(vip.outer.ip.text() + " is both translated and the address of a port",
+               vip.row->spec()->places.self, vip.outer.ip.text());
+    }
     if (!all_.empty()) admit_at_uplink(routers_own);
   }
 
@@ -104,14 +120,37 @@ class OutboundFilter {
             from_outside + network::any_of_terms(refused), "drop");
   }
 
-  void check_entries() {
+  /// `remedy` is what belongs in `inbound` instead.
+  void refuse(const std::string& why, const Span& place, const std::string& remedy) {
+    Diag& diag = to_.diags().error("conflicting-settings", uplink_.places.at("outbound"),
+                                   "`outbound` cannot admit only replies, because " + why);
+    diag.notes.push_back({.text = "that is set here", .span = place});
+    diag.help = "list " + remedy + " in `inbound`, and protect the ports with security groups";
+  }
+
+  /// Each packet from outside must enter the switch by the router's own port, with its own destination.
+  void check_routes() {
     if (!uplink_.source_check)
-      to_.diags()
-          .error("conflicting-settings", uplink_.places.at("source-check"),
-                 "without `source-check`, a forged source would pass the filter of `outbound`")
-          .help =
-          "remove `source-check`, or list the networks in `inbound` and protect their ports with security "
-          "groups";
+      refuse("a forged source would pass without `source-check`", uplink_.places.at("source-check"),
+             "the networks");
+    if (const RowSpec* row = steering_row(to_.desired(), router_))
+      refuse(fmt::format("{} `{}` may send packets around its filter", row->kind->one, row->key()),
+             row->places.self, "the networks");
+    for (const RowSpec* route : to_.desired().rows_in(router_, catalog::static_route())) {
+      const Prefix prefix = valid_prefix(route->text("ip-prefix"));
+      const auto is_wider = [&](const Prefix& own) {
+        return own.length < prefix.length && own.includes(prefix);
+      };
+      if (all_.overlaps(prefix) && std::ranges::any_of(subnets_, is_wider))
+        refuse(fmt::format("route `{}` leads around its filter", route->key()), route->places.self,
+               prefix.text());
+    }
+    for (const RowSpec* rule : to_.desired().rows_in(router_, catalog::nat()))
+      if (const std::string& external = rule->text("external-ip"); all_.contains(valid_ip(external)))
+        refuse(external + " is an address of NAT", rule->places.self, external);
+  }
+
+  void check_entries() {
     for (const std::string& text : uplink_.outbound)
       if (!all_.overlaps(valid_prefix(text)))
         to_.diags()
@@ -131,20 +170,16 @@ class OutboundFilter {
           std::ranges::any_of(inside,
                               [&](const Prefix& network) { return network.contains(translation.outer.ip); }))
         continue;
-      Diag& diag =
-          to_.diags().error("conflicting-settings", uplink_.places.at("outbound"),
-                            fmt::format("{} leads to {}, which `outbound` closes to connections from outside",
-                                        translation.outer.ip.text(), target->ip.text()));
-      diag.notes.push_back({.text = "it is defined here", .span = translation.row->spec()->places.self});
-      diag.help =
-          fmt::format("list {} in `inbound`, and protect its port with a security group", target->ip.text());
+      refuse(translation.outer.ip.text() + " leads to " + target->ip.text(),
+             translation.row->spec()->places.self, target->ip.text());
     }
   }
 
   Expansion& to_;
   const RowSpec& router_;
   const UplinkSpec& uplink_;
-  PrefixSet all_;  ///< the closed networks of all links
+  std::vector<Prefix> subnets_;  ///< of the links that have closed networks
+  PrefixSet all_;                ///< the closed networks of all links
 };
 
 }  // namespace

@@ -254,13 +254,7 @@ class RouterDefaults {
     std::set<Prefix> networks = networks_behind(to_.model(), row_);
     networks.merge(networks_of_peers(to_.desired(), router_));
     // A route may then lead to an appliance that passes the traffic on to the outside.
-    const bool steers =
-        std::ranges::any_of(to_.desired().rows_in(router_, catalog::router_policy()),
-                            [](const RowSpec* policy) { return policy->text("action") == "reroute"; }) ||
-        std::ranges::any_of(to_.desired().rows_in(router_, catalog::static_route()),
-                            [](const RowSpec* route) {
-                              return route->text("policy") == "src-ip" || !route->text("route-table").empty();
-                            });
+    const bool steers = steering_row(to_.desired(), router_) != nullptr;
     std::vector<Prefix> outside = network::networks_of(*uplink_->router_port);
     const std::size_t connected = outside.size();
     for (const RowSpec* route : to_.desired().rows_in(router_, catalog::static_route())) {

@@ -32,7 +32,7 @@ bool is_ip6_entry(const std::string& entry) {
 }
 
 bool has_both_versions(const RowSpec& set) {
-  const std::vector<std::string>& entries = set.texts("addresses");
+  const std::vector<std::string> entries = network::address_entries(set);
   return std::ranges::any_of(entries, is_ip6_entry) && !std::ranges::all_of(entries, is_ip6_entry) &&
          std::ranges::all_of(entries,
                              [](const std::string& entry) { return Prefix::parse(entry).has_value(); });

@@ -65,6 +65,14 @@ std::set<Prefix> networks_of_peers(const Desired& desired, const RowSpec& router
   return networks;
 }
 
+const RowSpec* steering_row(const Desired& desired, const RowSpec& router) {
+  for (const RowSpec* policy : desired.rows_in(router, catalog::router_policy()))
+    if (policy->text("action") == "reroute") return policy;
+  for (const RowSpec* route : desired.rows_in(router, catalog::static_route()))
+    if (route->text("policy") == "src-ip" || !route->text("route-table").empty()) return route;
+  return nullptr;
+}
+
 std::set<Ip> nat_addresses(const Desired& desired) {
   std::set<Ip> addresses;
   for (const auto& [key, rule] : desired.rows_of(catalog::nat()))

@@ -35,6 +35,9 @@ std::set<Prefix> subnets_of(const network::Model& model, const RowSpec& on);
 /// The networks that the router reaches through `peers`.
 std::set<Prefix> networks_of_peers(const Desired& desired, const RowSpec& router);
 
+/// A policy or route that sends packets elsewhere than their destination alone would, or null.
+const RowSpec* steering_row(const Desired& desired, const RowSpec& router);
+
 /// The addresses that routers lead to. It reads the ports and routes of a router once, on first use.
 class RouterReach {
  public:
