@@ -1,5 +1,7 @@
 """The ICMP packets of routers reach guests, and checks about them are true, on both datapaths."""
+import json
 import os
+import re
 import socket
 import struct
 import tomllib
@@ -198,8 +200,12 @@ class ProviderGroups(unittest.TestCase):
         bed.nbctl("remove", "Port_Group", name, "acls", acl["_uuid"])
         bed.settle()
         self.assertEqual(bed.failures(pings, timeout=1.5) == [], DATAPATH == "netdev")
+        self.assertEqual(bed.kiln("status", check=False).returncode, 1)  # the stored version has that ACL, so it is damage
+        row, = (row for row in bed.rows("DNS") if "kiln-api-settings" in row["external_ids"])
+        earlier = re.sub(r'"defaults":\d+', '"defaults":2', row["external_ids"]["kiln-api-settings"])
+        bed.nbctl("set", "DNS", row["_uuid"], "external_ids:kiln-api-settings=" + json.dumps(earlier))
         bed.kiln("status")
-        self.assertIn("1 security group with the rows of an earlier release", " ".join(bed.kiln("doctor").stdout.split()))
+        self.assertIn("1 object with the rows of an earlier release", " ".join(bed.kiln("doctor").stdout.split()))
         bed.kiln("provider", "sync", "--check")
         bed.kiln("provider", "sync", "--auto-approve")
         bed.settle()
