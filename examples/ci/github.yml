@@ -1,4 +1,4 @@
-# Copy to .github/workflows/kiln.yml; see docs/guides/ci.md. Set the variable KILN_IMAGE to your image of kiln.
+# Copy to .github/workflows/kiln.yml; see docs/guides/pipelines.md. Set the variable KILN_IMAGE to your image of kiln.
 # The self-hosted runners need kiln, gh and an SSH key for the hosts. Anyone who can push a branch can run code on them.
 # Set the repository secret KILN_CA_PASSPHRASE. A push to main only saves a plan. To apply it, run this workflow by hand.
 name: kiln

@@ -1,4 +1,4 @@
-# Copy to .gitlab-ci.yml; see docs/guides/ci.md. The runners with the tag `ovn` need bash, kiln, glab, jq and an SSH key for the hosts.
+# Copy to .gitlab-ci.yml; see docs/guides/pipelines.md. The runners with the tag `ovn` need bash, kiln, glab, jq and an SSH key for the hosts.
 # Anyone who can push a branch can run code on them.
 # Set the variables KILN_IMAGE (your image of kiln), GITLAB_TOKEN (scope api) and, for the environment `production`,
 # KILN_CA_PASSPHRASE.

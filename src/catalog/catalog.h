@@ -6,7 +6,7 @@
 
 #include "model/row.h"
 
-/// The tables of OVN_Northbound whose rows the file has, one file each. docs/guides/extending.md adds one.
+/// The tables of OVN_Northbound whose rows the file has, one file each. docs/architecture.md adds one.
 
 namespace kiln::catalog {
 

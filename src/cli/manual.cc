@@ -80,7 +80,7 @@ std::string shared_options_in_markdown() {
   }
   return text +
          "\nA command with `--json` also accepts `--format json`, `--format text` and `--json-into`. "
-         "The JSON on stdout is the result, or [the error](../guides/ci.md#output).\n";
+         "The JSON on stdout is the result, or [the error](../guides/pipelines.md#output).\n";
 }
 
 std::string capitalised(const std::string& text) {

@@ -21,7 +21,7 @@
 namespace kiln::doctor {
 namespace {
 
-// Rules of thumb; docs/guides/relays.md lists them.
+// Rules of thumb; docs/guides/hosts.md lists them.
 constexpr std::size_t kLargeFleet = 100;
 constexpr std::size_t kVeryLargeFleet = 500;
 constexpr std::size_t kChassisPerRelay = 100;

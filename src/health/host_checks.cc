@@ -284,7 +284,7 @@ void check_microovn(const NodeSpec& node, const Facts& facts, Diags& diags) {
                  "), which conflicts with the distribution packages that kiln uses")
       .help =
       "removing the snap deletes its databases (all logical networks, bridges and ports) and its CA; follow "
-      "docs/guides/microovn.md to keep them, or remove the node from the configuration";
+      "docs/guides/import.md to keep them, or remove the node from the configuration";
 }
 
 /// A chassis without kiln's options that was told of databases which are none of the file's nodes.

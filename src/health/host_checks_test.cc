@@ -423,7 +423,7 @@ TEST(HostChecks, microovn_is_looked_for_and_refused) {
   EXPECT_EQ(problems(bench),
             "other-ovn 1: n1 has MicroOVN (snap.microovn.daemon.service is active), which conflicts with the "
             "distribution packages that kiln uses (removing the snap deletes its databases (all logical "
-            "networks, bridges and ports) and its CA; follow docs/guides/microovn.md to keep them, or remove "
+            "networks, bridges and ports) and its CA; follow docs/guides/import.md to keep them, or remove "
             "the node from the configuration)\n");
 }
 

@@ -183,7 +183,7 @@ Result<Imported> import_microovn(const std::string& tree, const std::string& clu
   KILN_TRY(add_authority(hosts, files, to, ca_certificate));
   to.notes[""].push_back(
       "Imported from a copy of MicroOVN's files, so the database contents were not read. Removing the snap "
-      "deletes the databases and the CA. Follow docs/guides/microovn.md to keep them.");
+      "deletes the databases and the CA. Follow docs/guides/import.md to keep them.");
   return to;
 }
 

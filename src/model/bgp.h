@@ -7,7 +7,7 @@
 
 #include "model/spec.h"
 
-/// Names and numbers of BGP: docs/concepts/bgp.md draws what they are of.
+/// Names and numbers of BGP: docs/guides/bgp.md draws what they are of.
 
 namespace kiln {
 

@@ -122,8 +122,8 @@ void describe(Visitor& visit, WorkloadSpec& workload) {
          .example = "\"internal\""},
         workload.type);
   visit({.name = "attach",
-         .doc = "Existing interface to connect to the port, such as a tap or a container's veth. kiln then "
-                "creates no namespace, and never configures or deletes the interface.",
+         .doc = "Interface to connect to the port, such as a tap or a container's veth. It may appear later. "
+                "kiln then creates no namespace, and never configures or deletes the interface.",
          .format = Format::link_name,
          .example = "\"tap0\""},
         workload.attach);

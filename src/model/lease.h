@@ -8,7 +8,7 @@
 #include "model/id.h"
 
 /// One run at a time: what a run writes down, on hosts and in the northbound, before it changes anything
-/// (docs/concepts/ownership.md).
+/// (docs/guarantees.md).
 
 namespace kiln {
 

@@ -8,7 +8,7 @@
 #include "model/run_input.h"
 
 /// Nodes that are rebooted one after the other: each hands over what it does, and the next one begins only
-/// when it works again. Docs: docs/guides/maintenance.md.
+/// when it works again. Docs: docs/guides/nodes.md.
 
 namespace kiln::planner {
 

@@ -92,7 +92,7 @@ Result<Installation> find_without_apt(const std::string& release, const Environm
                   "    dnf install ovn{1} ovn{1}-central ovn{1}-host openvswitch3.3\n"
                   "  other systems: the packages with ovn-northd, ovn-controller and ovs-vswitchd\n"
                   "The sandbox needs none of their services. Without root, use the container image in "
-                  "docs/guides/ci.md",
+                  "docs/guides/pipelines.md",
                   release.empty() ? "" : ' ' + release, series));
 }
 

@@ -1,4 +1,4 @@
-# The two compatibility promises of docs/reference/releases.md. README.md describes the tests.
+# The two compatibility promises of docs/reference/compatibility.md. README.md describes the tests.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME compat/interface COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/interface.py" "${PROJECT_SOURCE_DIR}" "$<TARGET_FILE:kiln>")
 add_test(NAME compat/interface-self-test COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/interface_test.py" "${PROJECT_SOURCE_DIR}" "$<TARGET_FILE:kiln>")

@@ -60,7 +60,7 @@ def main(arguments: list[str]) -> int:
     for line in breaks:
         print(line)
     if breaks:
-        print("Programs rely on these. Restore them, and add the new form beside them (docs/reference/releases.md).")
+        print("Programs rely on these. Restore them, and add the new form beside them (docs/reference/compatibility.md).")
         return 1
     print(f"all {len(released)} released facts hold, and {len(current) - len(released)} are new")
     return 0

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
-# docs/guides/acls.md on real hosts: what an ACL drops does not come through, and what one allows does.
+# docs/guides/firewalls.md on real hosts: what an ACL drops does not come through, and what one allows does.
 # Real sockets confirm the verdicts of `kiln test`, and `kiln drops` adds up the logs of the nodes.
 
 # shellcheck source=common.bash

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
-# Runs the commands of docs/guides/microovn.md on a stand-in for MicroOVN, with a guest on each host.
+# Runs the commands of docs/guides/import.md on a stand-in for MicroOVN, with a guest on each host.
 
 # shellcheck source=common.bash
 load common
@@ -47,7 +47,7 @@ add_guest() { # NUMBER
 }
 
 # step NUMBER: prints the commands of that step of the guide.
-step() { sed -n "/^## $1\\. /,/^## /p" "$root/docs/guides/microovn.md" | sed -n '/^```sh$/,/^```$/{/^```/!p}'; }
+step() { sed -n "/^## $1\\. /,/^## /p" "$root/docs/guides/import.md" | sed -n '/^```sh$/,/^```$/{/^```/!p}'; }
 
 # rows [PREFIX...]: the logical networks with their UUIDs and tunnel keys.
 rows() {
@@ -59,7 +59,7 @@ rows() {
   rows snap run > before
   grep -q 'tcp.dst == 23' before
   run -0 eval "$(step 1)"
-  shows 'Removing the snap deletes*docs/guides/microovn.md'
+  shows 'Removing the snap deletes*docs/guides/import.md'
   install -m 0600 ca.key pki/ca.key
   # Add the lab's SSH settings and underlay.
   sed -i '/^\[ssh\]$/,/^$/d' "$file"
@@ -67,7 +67,7 @@ rows() {
   sed '/^\[nodes\.n.\]$/,/^$/d' lab.toml >> "$file"
   for node in n1 n2; do key "$node" "$(grep -A2 -Fx "[nodes.$node]" lab.toml | grep '^encap')"; done
   run -3 kiln plan
-  shows 'removing the snap deletes*docs/guides/microovn.md'
+  shows 'removing the snap deletes*docs/guides/import.md'
 
   for node in n1 n2; do on "$node" sh -c "$(step 2)"; done
   for node in n1 n2; do

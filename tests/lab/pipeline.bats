@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
-# docs/guides/ci.md, monitoring.md, troubleshooting.md and the schedule of backup.md.
+# docs/guides/pipelines.md, monitoring.md, troubleshooting.md and the schedule of backup.md.
 
 # shellcheck source=common.bash
 load common

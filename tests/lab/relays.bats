@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
-# docs/guides/relays.md on real hosts, with RBAC and a firewall. n4 runs only a relay, for zone a (n1). The central
+# docs/guides/hosts.md on real hosts, with RBAC and a firewall. n4 runs only a relay, for zone a (n1). The central
 # node n3 runs the relay of zone b (n2 and n3).
 # bats file_tags=timed
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""run_page.py PAGE [SHELL…]: does what a page says, and holds it to its word.
+"""run_page.py PAGE[#HEADING] [SHELL…]: does what a page or one of its sections says, and holds it to its word.
 
 In order: an `sh` block runs, line by line, in one shell that lives as long as the page; a `toml` block after a line
 "`NAME`:" becomes that file; each line of a `text` block must be in the output of the shell block before it, in that
@@ -12,7 +12,10 @@ import re
 import subprocess
 import sys
 
-page = pathlib.Path(sys.argv[1]).read_text()
+path, _, heading = sys.argv[1].partition("#")
+page = pathlib.Path(path).read_text()
+if heading:
+    page = page.split(f"\n## {heading}\n")[1].split("\n## ")[0]
 shell = subprocess.Popen(sys.argv[2:] or ["bash"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
-# docs/guides/watch.md: the parts that need hosts. The watcher runs in the clone `one`.
+# docs/guides/pipelines.md: the parts that need hosts. The watcher runs in the clone `one`.
 # tests/sandbox/watch.bats has the rest.
 
 # shellcheck source=common.bash

@@ -122,7 +122,7 @@ with tempfile.TemporaryDirectory() as folder:
             if language == "json" and not is_json(block) and not all(is_json(line) for line in block.splitlines()):
                 wrong.append(f"{name}: not JSON: {block}")
         wrong += [f"{name}: {problem}" for problem in broken_links(page)]
-        for test in re.findall(r"`([A-Z]\w+\.(?:\w+\*?|\*))`", text) if name.name == "reliability.md" else []:
+        for test in re.findall(r"`([A-Z]\w+\.(?:\w+\*?|\*))`", text) if name.name == "guarantees.md" else []:
             if not fnmatch.filter(tests, test):
                 wrong.append(f"{name}: there is no test {test}")
         lines = "".join(f"\n$ {line}" for block in re.findall(r"^```sh\n(.*?)^```$", text, re.M | re.S) for line in block.splitlines())

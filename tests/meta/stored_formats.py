@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Every key, path and format version that the source stores is in the table of stored formats in docs/reference/releases.md.
+"""Every key, path and format version that the source stores is in the table of stored formats in docs/reference/compatibility.md.
 
 A stored name is a string literal "kiln-…", or the first component of a path below /etc/kiln, /run/kiln or /var/lib/kiln.
 A version is a numeric constant whose name ends in Format, Version or CurrentDefaults.
@@ -12,7 +12,7 @@ import re
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PAGE = "docs/reference/releases.md"
+PAGE = "docs/reference/compatibility.md"
 NAME = re.compile(r'(?<=["`:])kiln-[a-z][a-z0-9-]*(?=["`A-Z])|/(?:etc|run|var/lib)/kiln/[a-z][a-z0-9-]*')
 # Names of units, users, temporary files and chassis of a test.
 NOT_STORED = {

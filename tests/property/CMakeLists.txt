@@ -1,5 +1,5 @@
 # From a text in the file and a server's bytes to the diff, through all layers between.
-set(page "${PROJECT_SOURCE_DIR}/docs/guides/extending.md")
+set(page "${PROJECT_SOURCE_DIR}/docs/architecture.md")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${page}")
 file(READ "${page}" text)
 string(REGEX MATCH "```cpp\n([^`]*)```" found "${text}")

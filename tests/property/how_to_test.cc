@@ -6,7 +6,7 @@
 #include "resources/rows/rows.h"
 #include "support/example_row.h"
 
-// docs/guides/extending.md shows a file: CMake takes it out of the page, and it is compiled beside this
+// docs/architecture.md shows a file: CMake takes it out of the page, and it is compiled beside this
 // one.
 
 namespace kiln::catalog {

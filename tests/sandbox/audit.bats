@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
-# docs/guides/audit.md, on rows in the shape that Neutron gives them.
+# docs/guides/existing-ovn.md, on rows in the shape that Neutron gives them.
 
 load sandbox
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
-# The configuration is in git, as in docs/guides/git.md.
+# The configuration is in git, as in docs/guides/pipelines.md.
 
 load network
 

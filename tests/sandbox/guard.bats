@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# docs/guides/failed-checks.md: a change that breaks a check is refused or rolled back.
+# docs/guides/checks.md: a change that breaks a check is refused or rolled back.
 # shellcheck disable=SC2016,SC2154 # sandbox.bash sets $file
 
 load network

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# docs/concepts/losses.md: the plan names what it takes away, and `on-loss` refuses it.
+# docs/guides/plans.md: the plan names what it takes away, and `on-loss` refuses it.
 # shellcheck disable=SC2016,SC2154 # messages contain backticks; sandbox.bash sets $file
 
 load losses

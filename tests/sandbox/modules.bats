@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
-# docs/guides/tenants.md, with the modules of examples/company.
+# docs/guides/modules.md, with the modules of examples/company.
 
 load network
 

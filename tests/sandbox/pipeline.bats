@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
-# Signed commits, as in docs/guides/ci.md. The example pipeline runs in the clone `runner`.
+# Signed commits, as in docs/guides/pipelines.md. The example pipeline runs in the clone `runner`.
 
 load network
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
-# The example pipelines wait for approval, and turn the trailer `Allow-Loss` into --allow-loss, as in docs/guides/ci.md.
+# The example pipelines wait for approval, and turn the trailer `Allow-Loss` into --allow-loss, as in docs/guides/pipelines.md.
 
 load network
 

@@ -20,6 +20,6 @@ setup() {
 }
 
 @test "the guide for a connection that fails works as it is written" {
-  run -0 python3 "$root/tests/lab/run_page.py" "$root/docs/guides/cannot-reach.md"
+  run -0 python3 "$root/tests/lab/run_page.py" "$root/docs/guides/troubleshooting.md#A cannot reach B"
   [[ $output == [1-9]*" blocks" ]]
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 #
-# docs/guides/watch.md, with two watchers in the clones `one` and `two`. `one` is the active watcher.
+# docs/guides/pipelines.md, with two watchers in the clones `one` and `two`. `one` is the active watcher.
 
 load network
 

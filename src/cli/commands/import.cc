@@ -174,7 +174,7 @@ ExitCode run_import(const Arguments& arguments, World& world, Screen& screen) {
                 (arguments.from == "microovn"
                      ? "The logical networks are not imported. Removing the snap deletes them, the bridges "
                        "and the CA.\n"
-                       "Next:\n  follow docs/guides/microovn.md, which copies them first\n"
+                       "Next:\n  follow docs/guides/import.md, which copies them first\n"
                      : importer::import_next_steps(imported->desired, file, world.files)));
   return ExitCode::done;
 }

@@ -13,7 +13,7 @@
 #include "ovsdb/standalone.h"
 
 /// Copies of a deployment's databases in a folder of this machine: a file for each, as `ovsdb-client backup`
-/// makes it, and backup.json, which says what they are (docs/reference/formats.md).
+/// makes it, and backup.json, which says what they are (docs/reference/compatibility.md).
 
 namespace kiln::engine {
 

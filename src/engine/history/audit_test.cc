@@ -84,7 +84,7 @@ std::set<std::string> all_words() {
 
 TEST(Audit, the_how_to_lists_every_event) {
   std::ostringstream page;
-  page << std::ifstream(source_directory() + "/docs/guides/hardening.md").rdbuf();
+  page << std::ifstream(source_directory() + "/docs/security.md").rdbuf();
   for (const std::string& word : all_words())
     EXPECT_NE(page.str().find('`' + word + '`'), std::string::npos) << word;
 }

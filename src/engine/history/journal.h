@@ -20,8 +20,8 @@ inline constexpr std::size_t kJournalFormat = 1;
 /// An append-only record of what was attempted, one JSON object a line, written before (intent) and after
 /// (result) each action. It explains; all that it decides is that no database
 /// is made which it says is there (engine/history/remembered.h). No secret is in it. Several runs may write
-/// to one file at once: each line says of which run it is. Format: docs/reference/formats.md; journal_read.h
-/// reads it.
+/// to one file at once: each line says of which run it is. Format: docs/reference/compatibility.md;
+/// journal_read.h reads it.
 class Journal {
  public:
   /// For one run, whose id is made from `random`. Opens or makes the file (0600, parents 0700). A torn last

@@ -11,7 +11,7 @@
 #include "model/event.h"
 
 /// The journal read back, run by run, for people and programs; all that kiln does by it is remembered.h.
-/// Format: docs/reference/formats.md.
+/// Format: docs/reference/compatibility.md.
 
 namespace kiln::engine {
 

@@ -15,7 +15,7 @@
 #include "model/lease.h"
 #include "transport/through.h"
 
-/// One run at a time: claims on the hosts and the northbound's lease (docs/concepts/ownership.md).
+/// One run at a time: claims on the hosts and the northbound's lease (docs/guarantees.md).
 ///
 ///     free ──take──▶ held ──give_back──▶ free
 ///                     │ ▲

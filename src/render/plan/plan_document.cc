@@ -97,7 +97,7 @@ class PlanBuilder {
     std::vector<std::string> facts;
     if (!plan_.revision.empty()) facts.push_back("revision " + plan_.revision);
     facts.push_back(answers_text(answers_));
-    // Its claims on hosts and in the northbound are no steps (docs/concepts/ownership.md).
+    // Its claims on hosts and in the northbound are no steps (docs/guarantees.md).
     if (std::ranges::any_of(plan_.steps, [](const Step& step) { return step.host != kController; }))
       facts.emplace_back("apply will take the lock");
     const std::string part = plan_.part.empty() ? "" : ", PARTIAL: " + plan_.part;

@@ -17,7 +17,7 @@ constexpr const char* kOvn[] = {"ovn-common", "ovn-central", "ovn-host"};
 constexpr const char* kOpenvswitch = "openvswitch-common";
 
 /// An ovsdb-server of before this one does not start again with what a later one has written at a conversion
-/// (docs/concepts/clusters.md).
+/// (docs/guarantees.md).
 constexpr std::string_view kServerOfToday = "3.5";
 
 /// What a conversion writes beside the database's file: a copy, what that is converted to, and the server's

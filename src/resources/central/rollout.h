@@ -14,7 +14,7 @@
 
 /// The way from one release of OVN to another while everything runs: who may do what next. The planner asks
 /// these functions, the conditions of its steps ask them again from fresh facts, and rollout_test.cc goes
-/// through all that can happen in between (docs/concepts/clusters.md).
+/// through all that can happen in between (docs/guarantees.md).
 
 namespace kiln::resources {
 

@@ -34,7 +34,7 @@ std::vector<int> next_with_long_term_support(const std::vector<int>& release) {
 enum class Voucher { ovn, ovn_for_more, kiln, nobody };
 
 /// OVN's documentation, "OVN Upgrades": from a release with long-term support to the next, and to those
-/// between the two; from any other to the next that has it. docs/concepts/clusters.md has what was
+/// between the two; from any other to the next that has it. docs/guarantees.md has what was
 /// measured.
 Voucher voucher_of(const std::vector<int>& from, const std::vector<int>& to) {
   const std::vector<int> next = next_with_long_term_support(from);

@@ -12,7 +12,7 @@ namespace kiln::resources {
 
 inline constexpr const char* kNewestTestedOvn = "26.03";
 
-/// One for each operating system and each OVN that is newer than those in docs/reference/releases.md.
+/// One for each operating system and each OVN that is newer than those in docs/reference/compatibility.md.
 std::vector<std::string> warnings_of_untested_releases(const Desired& desired, const Facts& facts);
 
 /// Why podman on the node cannot use kiln's plug-in, or "". Nothing is known before netavark is installed.
