@@ -1,5 +1,6 @@
-"""The intended differences. docs/reference/api.md lists their ids and reasons, and each has a function here that recognises it.
+"""The intended differences. docs/reference/api.md lists their ids, and each has a function here that recognises it.
 
+The first comment of a function says why kiln differs.
 A function takes a comparison.Case, in which `theirs` is Neutron's side and `ours` is kiln's.
 """
 import re
@@ -85,6 +86,7 @@ ONLY_IN_KILN = {"subnet": "shared", "floatingip": "subnet_id", "interface": "pro
 
 @listed("field")
 def missing_attributes(case):
+    # kiln does not offer these extensions.
     kind, _, name = case.where.partition(".")
     if case.where == "floatingip.port_forwardings" and isinstance(case.theirs, list):
         keys = ("protocol", "external_port", "internal_ip_address", "internal_port")
@@ -95,12 +97,14 @@ def missing_attributes(case):
 
 @listed("field")
 def extra_attributes(case):
+    # Clients ignore attributes that they do not know.
     kind, _, name = case.where.partition(".")
     return case.theirs == ABSENT and name in ONLY_IN_KILN.get(kind, "").split()
 
 
 @listed("field", "setting")
 def default_mtu(case):
+    # 1400 is the default of configured switches too.
     if case.aspect == "field":
         return (case.where, case.theirs, case.ours) == ("network.mtu", 1442, 1400)
     return case.where in ("dhcp option 26", "advertisement option 5") and (case.theirs[-4:], case.ours[-4:]) == ("05a2", "0578")
@@ -108,11 +112,13 @@ def default_mtu(case):
 
 @listed("field")
 def tunnel_id(case):
+    # OVN chooses the tunnel key.
     return case.where == "network.provider:segmentation_id" and case.ours is None and case.subject["provider:network_type"] == "geneve"
 
 
 @listed("field")
 def ipv6_gateway(case):
+    # kiln uses the same rule as for IPv4.
     given = case.request.given
     if case.request.route != "POST subnets" or given["ip_version"] != 6 or "gateway_ip" in given:
         return False
@@ -123,6 +129,7 @@ def ipv6_gateway(case):
 
 @listed("field")
 def updated_pool(case):
+    # An object has one form in all answers.
     if case.request.route != "PUT subnetpools":
         return False
     if case.where.endswith("_prefixlen"):
@@ -132,6 +139,7 @@ def updated_pool(case):
 
 @listed("field")
 def rule_spelling(case):
+    # The rule allows the same traffic.
     match case.where.removeprefix("security_group_rule."), case.theirs, case.ours:
         case ("description", None, "") | ("protocol", "ipv6-icmp", "icmp"):
             return case.where.startswith("security_group_rule.")
@@ -144,6 +152,7 @@ def rule_spelling(case):
 
 @listed("field")
 def binding(case):
+    # A port needs no binding before a VM can use it.
     if case.where == "port.binding:host_id":
         return case.ours == "" and (case.subject["device_owner"] == GATEWAY or case.subject["device_owner"] in ("", "Octavia")
                                     and case.cloud.parents_of(case.subject))
@@ -152,6 +161,7 @@ def binding(case):
 
 @listed("field")
 def port_status(case):
+    # A port needs no binding before a VM can use it.
     if case.where == "floatingip.port_details" and differing_keys(case) == {"status"}:
         port, status = case.ours, case.ours["status"]
     elif case.where == "port.status":
@@ -167,12 +177,14 @@ def port_status(case):
 
 @listed("field")
 def disabled_router(case):
+    # No chassis holds the gateway of a disabled router.
     states = (case.subject, case.cloud.get("router", case.subject.get("id")))
     return case.where == "router.status" and case.ours in ("BUILD", "ERROR") and any(one.get("admin_state_up") is False for one in states)
 
 
 @listed("field")
 def floating_ip_status(case):
+    # The status shows whether traffic can pass.
     if case.where != "floatingip.status":
         return False
     is_routed = case.cloud.get("router", case.subject["router_id"]).get("admin_state_up")
@@ -181,6 +193,7 @@ def floating_ip_status(case):
 
 @listed("field", "object", "status")
 def gateway_port_project(case):
+    # Every object has a project.
     if case.aspect == "object":
         return case.theirs == ABSENT and case.subject.get("device_owner") == GATEWAY and case.request.caller != "admin"
     if case.where == "quota.port":
@@ -191,11 +204,13 @@ def gateway_port_project(case):
 
 @listed("field")
 def floating_ip_port(case):
+    # A floating IP and its port are one row.
     return case.subject.get("device_owner") == FLOATING and case.where in ("port.id", "port.mac_address")
 
 
 @listed("field", "status")
 def attached_port(case):
+    # Port security and groups have no effect on a router's port.
     if case.aspect == "status":
         users = [port for port in case.cloud.all("port") if case.subject.get("id") in port["security_groups"]]
         return case.theirs.error == "SecurityGroupInUse" and users and all(port["device_owner"] == INTERFACE for port in users)
@@ -205,6 +220,7 @@ def attached_port(case):
 
 @listed("field", "status")
 def interface_subnets(case):
+    # OVN needs neither of Neutron's limits.
     if case.aspect == "status":
         return only_kiln_accepts(case, "PUT routers/add_router_interface") and re.search(
             "multiple IPv4 subnets|already contains IPv6 port", case.theirs.message)
@@ -215,18 +231,21 @@ def interface_subnets(case):
 
 @listed("field")
 def snat_stays_off(case):
+    # Only an admin could turn SNAT off again.
     return (case.where == "router.external_gateway_info" and differing_keys(case) == {"enable_snat"} and not case.ours["enable_snat"]
             and case.subject["id"] in case.cloud.had_no_snat)
 
 
 @listed("field")
 def refused_deletion(case):
+    # A request that has failed should change nothing.
     return (case.where == "router.external_gateway_info" and case.theirs is None
             and case.cloud.last_refused == f"DELETE routers/{case.subject['id']}")
 
 
 @listed("object")
 def external_subnets(case):
+    # Clients written for the releases of Neutron that hid these subnets expect none.
     return (case.where == "subnet" and case.ours == ABSENT and case.subject["router:external"] and case.request.caller != "admin"
             and "network_id=" in case.request.path)
 
@@ -235,6 +254,7 @@ def external_subnets(case):
 
 @listed("object", "status")
 def foreign_ports(case):
+    # A project's ports are private.
     port = case.subject
     if "mac_address" not in port or is_callers(case, port) or not is_callers(case, network_of(case, port)):
         return False
@@ -243,23 +263,27 @@ def foreign_ports(case):
 
 @listed("status")
 def foreign_objects(case):
+    # kiln has one rule for all objects.
     is_foreign = not all(is_callers(case, one) for one in named_objects(case))
     return is_foreign and both_refuse(case) and case.ours.status in (403, 404) and case.theirs.status in (400, 403, 404)
 
 
 @listed("status")
 def foreign_subnet(case):
+    # The answer reveals only that the id exists.
     return case.where.endswith(" ports") and case.theirs.error == "SubnetNotFound" and "is on another network" in case.ours.message
 
 
 @listed("status")
 def router_on_shared_network(case):
+    # A router's port has no port security, so it could forge addresses.
     network = network_of(case, case.cloud.get("port", case.request.given.get("port_id")))
     return only_neutron_accepts(case, "PUT routers/add_router_interface", "PolicyNotAuthorized") and not is_callers(case, network)
 
 
 @listed("status")
 def harmless_settings(case):
+    # The member gains no access.
     given = case.request.given
     if only_kiln_accepts(case, "(PUT|POST) routers", 403):
         before = case.subject.get("external_gateway_info") or {}
@@ -275,22 +299,26 @@ def harmless_settings(case):
 
 @listed("status")
 def repeated_elements(case):
+    # The meaning is clear.
     return case.theirs.status == 400 and "uplicate" in case.theirs.message and "port_forwardings" not in case.where and (
         case.ours.succeeded or case.ours.error == "IpAddressInUse")
 
 
 @listed("status")
 def small_subnet(case):
+    # OVN needs no address for DHCP.
     return only_kiln_accepts(case, "POST subnets") and case.request.given.get("cidr", "").endswith("/31")
 
 
 @listed("status")
 def small_mtu(case):
+    # IPv4 needs 68 bytes.
     return only_neutron_accepts(case, "POST networks", "InvalidInput") and case.request.given.get("mtu", 68) < 68
 
 
 @listed("status")
 def unchanged_association(case):
+    # Nothing is lost.
     if only_kiln_accepts(case, "PUT ports") and "associated to a floating ip" in case.theirs.message:
         kept = addresses_of(case.ours.answer["port"])
         return all(floating["fixed_ip_address"] in kept for floating in case.cloud.all("floatingip", port_id=case.subject["id"]))
@@ -300,17 +328,20 @@ def unchanged_association(case):
 
 @listed("status")
 def binding_a_virtual_port(case):
+    # A VM can take over a reserved address.
     return only_kiln_accepts(case, "PUT ports") and "virtual logical switch port" in case.theirs.message
 
 
 @listed("status")
 def forwarding_and_association(case):
+    # Both would translate its replies.
     return (only_neutron_accepts(case, "(POST|PUT) floatingips", "PortHasPortForwarding")
             and case.cloud.all("port_forwarding", internal_port_id=case.request.given["port_id"]))
 
 
 @listed("status")
 def router_port_owner(case):
+    # Only the router API attaches ports.
     # Neutron fails if such a port has no address.
     fails = (case.where, case.theirs.error, case.ours.error) == ("POST ports", "HTTPInternalServerError", "InvalidInput")
     return (only_neutron_accepts(case, "POST ports", "InvalidInput") or fails) and case.request.given.get("device_owner") == INTERFACE
@@ -318,16 +349,19 @@ def router_port_owner(case):
 
 @listed("status")
 def low_quota(case):
+    # The limit only stops new objects.
     return only_kiln_accepts(case, "PUT quotas") and "already used" in case.theirs.message
 
 
 @listed("status")
 def full_subnet_pool(case):
+    # A full pool is no fault of the server.
     return statuses(case) == (500, 409) and case.ours.error == "SubnetAllocationError"
 
 
 @listed("status")
 def tags_of_missing_object(case):
+    # The status is the same as for the object itself.
     return case.where.endswith("/tags") and not case.subject and not case.theirs.succeeded and case.ours.status == 404
 
 
@@ -343,6 +377,7 @@ RENAMED = {
 
 @listed("status")
 def error_type(case):
+    # Programs depend on kiln's types.
     if case.theirs.status != case.ours.status:
         return False
     is_general = case.ours.error in ("BadRequest", "InvalidInput") or case.theirs.error == "HTTPNotFound"
@@ -351,6 +386,7 @@ def error_type(case):
 
 @listed("status")
 def error_status(case):
+    # The statuses are the same as for an interface and for a floating IP.
     return (case.where, case.theirs.error, case.ours.error) in (
         ("PUT routers", "InvalidRoutes", "RouterInterfaceInUseByRoute"),
         ("POST floatingips/port_forwardings", "BadRequest", "ExternalGatewayForFloatingIPNotFound"))
@@ -373,6 +409,7 @@ COINCIDING = {
 
 @listed("status")
 def first_fault(case):
+    # Both refuse the request.
     errors = {case.theirs.error, case.ours.error}
     if (case.where, case.theirs.error, case.ours.error) == ("POST networks", "PolicyNotAuthorized", "InvalidInput"):
         return "provider:segmentation_id" in case.ours.message
@@ -393,11 +430,13 @@ def first_fault(case):
 
 @listed("setting")
 def lease_time(case):
+    # One hour is the default of configured switches too.
     return (case.where, case.theirs, case.ours) == ("dhcp option 51", f"{43200:08x}", f"{3600:08x}")
 
 
 @listed("setting")
 def dhcp_without_gateway(case):
+    # Guests need their address.
     subnets = subnets_of(case, case.subject, 4)
     return case.where.startswith("dhcp ") and case.theirs == ABSENT and any(
         not one["gateway_ip"] and one["enable_dhcp"] for one in subnets)
@@ -405,6 +444,7 @@ def dhcp_without_gateway(case):
 
 @listed("setting")
 def dhcp_without_rule(case):
+    # Guests need their address.
     ethertype = {"dhcp": "IPv4", "dhcp6": "IPv6"}.get(case.where.split()[0])
     rules = [rule for group in case.subject["security_groups"]
              for rule in case.cloud.all("security_group_rule", security_group_id=group, direction="egress", ethertype=ethertype)]
@@ -414,6 +454,7 @@ def dhcp_without_rule(case):
 
 @listed("setting")
 def new_stateless_subnet(case):
+    # The port has an address there.
     return case.where.startswith("dhcp6 option") and case.theirs == ABSENT and any(
         subnet["ipv6_address_mode"] == "dhcpv6-stateless" and subnet["created_at"] >= case.subject["created_at"]
         for subnet in subnets_of(case, case.subject, 6))
@@ -421,12 +462,14 @@ def new_stateless_subnet(case):
 
 @listed("setting")
 def boot_server(case):
+    # Some clients read only option 150.
     servers = [option["opt_value"] for option in case.subject["extra_dhcp_opts"] if option["opt_name"] == "server-ip-address"]
     return (case.where, case.theirs) == ("dhcp option 150", ABSENT) and [case.ours] == [ip_address(one).packed.hex() for one in servers]
 
 
 @listed("setting")
 def dhcp_address(case):
+    # DHCP can offer only one address.
     version = {"dhcp": 4, "dhcp6": 6}.get(case.where.split()[0])
     subnets = subnets_of(case, case.subject, version)
     if case.where.endswith("address"):
@@ -436,6 +479,7 @@ def dhcp_address(case):
 
 @listed("setting")
 def default_host_route(case):
+    # A guest gets one default route.
     subnets = subnets_of(case, case.subject, 4)
     return case.where == "dhcp option 121" and any(
         case.theirs == case.ours + "00" + ip_address(subnet["gateway_ip"]).packed.hex() and route["destination"] == "0.0.0.0/0"
@@ -444,6 +488,7 @@ def default_host_route(case):
 
 @listed("setting")
 def advertised_resolver(case):
+    # Guests without DHCPv6 need a resolver.
     servers = [server for subnet in case.cloud.all("subnet", network_id=case.subject["network_id"], ip_version=6)
                for server in subnet["dns_nameservers"] if server != "::"]
     return case.where == "advertisement option 25" and case.theirs == ABSENT and all(
@@ -452,6 +497,7 @@ def advertised_resolver(case):
 
 @listed("connection")
 def snat_without_route(case):
+    # No reply can reach another source.
     source, port = case.subject["source"], case.subject["port"]
     is_guest = any(source in addresses_of(one) for one in case.cloud.all("port"))
     is_answered = any(role == "reply" and receiver == port for role, receiver, *_ in case.theirs + case.ours)
