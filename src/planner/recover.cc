@@ -47,6 +47,8 @@ struct Holder {
 };
 
 /// How far a log goes, as RAFT compares logs in an election. One that its server refuses comes last.
+/// The term is that of the file, which a stopped server has too. The term in `cluster/status` is of no use,
+/// because a member without a majority keeps increasing it.
 bool further(const Holder& left, const Holder& right) {
   const auto rank = [](const Holder& holder) {
     return std::tuple(holder.file.refused.empty(), holder.log.term, holder.log.index);

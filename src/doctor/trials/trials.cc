@@ -12,6 +12,9 @@
 #include "resources/ovs/unwanted_chassis.h"
 #include "resources/placement.h"
 
+// No trial increments `nb_cfg`: that would make every chassis write, and leave each stopped one behind.
+// Trials send aborted transactions and OpenFlow's packet-out, so a killed run leaves nothing to clean up.
+
 namespace kiln::doctor {
 namespace {
 

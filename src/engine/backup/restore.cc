@@ -9,6 +9,9 @@
 #include "resources/daemon_status.h"
 #include "resources/provider/published_settings.h"
 
+// A restore writes the differences with their original UUIDs. `ovsdb-client restore` would give every row a
+// new UUID, and OVN would then recreate every port.
+
 namespace kiln::engine {
 namespace {
 

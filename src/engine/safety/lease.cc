@@ -11,6 +11,11 @@
 #include "transport/connection_pool.h"
 #include "transport/lease_rows.h"
 
+// The lease is kept on the hosts too, because the northbound database does not exist before the first apply
+// and is unavailable during a recovery. A run continues even if it reaches fewer than half of the central
+// nodes, because it could not repair such a deployment otherwise. Steps that affect a quorum have their own
+// guards.
+
 namespace kiln::engine {
 namespace {
 

@@ -339,6 +339,8 @@ Gate guard(QuorumKept quorum) {
   return {kCluster, std::move(quorum), kAgreement};
 }
 
+/// `cluster/failure-test transfer-leadership` is the only command that ovsdb-server has for this, and RAFT
+/// chooses the new leader. Without the transfer, a leader needs a full election timeout to leave.
 Step hand_over_step(const Change& change, Database database) {
   Step step =
       make_step(change, kHandOver,

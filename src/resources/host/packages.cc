@@ -118,6 +118,8 @@ class Packages : public Resource {
       step.guards.push_back({host(), PackagesFree{}, kOthersAtWork});
       if (comes_between_ && change.touches(package_path("ovn-central")))
         step.actions.push_back(UnitAction{kNorthdUnit, UnitVerb::mask});
+      // Debian's packages start their daemons, so the units have runtime masks while apt runs. Unlike
+      // policy-rc.d, these affect no other service and disappear at the next boot.
       step.actions.push_back(InstallPackages{missing, held_units()});
     } else {
       if (!step.actions.empty()) step.actions.push_back(DaemonReload{});
