@@ -47,7 +47,7 @@ add_guest() { # NUMBER
 }
 
 # step NUMBER: prints the commands of that step of the guide.
-step() { sed -n "/^## $1\\. /,/^## /p" "$root/docs/guides/import.md" | sed -n '/^```sh$/,/^```$/{/^```/!p}'; }
+step() { sed -n "/^### $1\\. /,/^##/p" "$root/docs/guides/import.md" | sed -n '/^```sh$/,/^```$/{/^```/!p}'; }
 
 # rows [PREFIX...]: the logical networks with their UUIDs and tunnel keys.
 rows() {
