@@ -240,7 +240,7 @@ struct KickMember {
   bool operator==(const KickMember&) const = default;
 };
 /// Another member of the cluster becomes the leader, unless the server on the host does not lead
-/// (cluster/failure-test transfer-leadership: docs/guarantees.md). Which one is up to RAFT.
+/// (cluster/failure-test transfer-leadership). Which one is up to RAFT.
 struct HandOver {
   static constexpr const char* kType = "hand-over";
   Database database{};

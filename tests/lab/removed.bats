@@ -17,7 +17,7 @@ members() { # nb|sb: how many servers n1 lists
   [ "$1" = nb ] || schema=OVN_Southbound
   on n1 ovn-appctl -t "/run/ovn/ovn$1_db.ctl" cluster/status "$schema" | grep -c ' at ssl:'
 }
-# clean NODE: nothing of kiln's runs there, starts at boot or is left but what remove-nodes.md says.
+# clean NODE: nothing of kiln's runs there, starts at boot or is left but what docs/guides/nodes.md says.
 clean() {
   local unit
   for unit in ovn-controller ovn-host ovs-vswitchd openvswitch-switch ovn-northd ovn-ovsdb-server-nb ovn-ovsdb-server-sb; do

@@ -108,6 +108,8 @@ for path in keys_of(json.loads((root / "schemas/kiln.schema.json").read_text()))
 
 blocks = 0
 with tempfile.TemporaryDirectory() as folder:
+    # The README includes the nodes that ./try writes.
+    (pathlib.Path(folder) / "nodes.toml").write_text('[nodes."n[1-3]"]\naddress = "192.0.2.{n+10}"\n')
     for page in pages:
         text = page.read_text()
         name = page.relative_to(root)

@@ -15,7 +15,7 @@
 /// block
 /// `{n}` is the number, `{x}` the number as two hexadecimal digits, `{name}` the whole name; `{n+10}`,
 /// `{x-1}` shift it. Right after reading a file its ranges become ordinary tables, all with the places of the
-/// block, so that nothing after this knows of them. docs/guides/plans.md explains why.
+/// block, so that nothing after this knows of them.
 
 namespace kiln::config {
 

@@ -224,6 +224,7 @@ std::set<std::string> strangers(const Desired& desired, const Facts& facts, Data
   return addresses;
 }
 
+/// Before Open vSwitch 3.5.1, a member that leaves while another is down can break the cluster permanently.
 std::string why_none_may_leave(const Context& context, Database database, const Membership& members,
                                const std::string& but) {
   const std::string name(schema_name(database));
