@@ -40,6 +40,18 @@ PYTHON
   [ "${lines[-1]}" = "denied: the request did not arrive; dropped by ACL db/default" ]
 }
 
+@test "a path names only the NAT rules that translate its connection" {
+  cp "$root/examples/cloud.toml" "$file"
+  nat_rules() { kiln trace "$@" | awk '$1 == "NAT" { print $3 }' | xargs; }
+  # Both subnets and the port forward share the uplink's address.
+  [ "$(nat_rules web/web2 198.51.100.7 tcp/443 -4)" = "edge/uplink.10.0.1.0_24 edge/uplink.10.0.1.0_24" ]
+  [ "$(nat_rules db/db1 198.51.100.7 tcp/443)" = "edge/uplink.10.0.2.0_24 edge/uplink.10.0.2.0_24" ]
+  run -0 kiln trace 198.51.100.7 203.0.113.2 tcp/8443
+  [[ $output != *"NAT rule"* ]]
+  run -0 kiln trace 198.51.100.7 203.0.113.11 tcp/443
+  shows "Request:*NAT rule*external 203.0.113.11*arrives at web/web1"
+}
+
 @test "the load balancer is the cause, not an SNAT rule on the same path" {
   # On the router, it would keep SNAT from the later datagrams.
   sed -i 's/10.0.1.11:8443,10.0.1.12:8443/198.51.100.9:8443/; /^\[routers.edge\]/{n;d}' "$file"

@@ -263,15 +263,31 @@ Result<const Explainer::LogicalFlow*> Explainer::logical_flow(std::uint32_t cook
                              text_in(results[0].rows[0], "actions")});
 }
 
+/// NAT rules with a common address share the flow that reverses them, and its hint names only one. Packets
+/// that no rule has translated pass that flow too.
+std::optional<Uuid> Explainer::acting_nat(const LogicalFlow& flow, const Uuid& router, const Uuid& hinted) {
+  if (!flow.stage.contains("_un") || !flow.actions.contains("ct_")) {
+    translations_.emplace_back(router, hinted);
+    return hinted;
+  }
+  const ovsdb::Table& rules = testbed_.network().table("NAT");
+  const char* const address = flow.stage.ends_with("snat") ? "external_ip" : "logical_ip";
+  for (const auto& [on, rule] : translations_)
+    if (on == router && text_in(rules.at(rule), address) == text_in(rules.at(hinted), address)) return rule;
+  return std::nullopt;
+}
+
 void Explainer::add_hop(const LogicalFlow& flow, const RowId& datapath, const End& sender,
-                        const End& receiver, std::vector<Hop>& hops) const {
+                        const End& receiver, std::vector<Hop>& hops) {
   const Network& network = testbed_.network();
   const auto row = rows_.find(flow.hint);
   Hop hop;
   if (row != rows_.end() && acts_in(row->second.first, flow.stage)) {
-    const auto& [table, uuid] = row->second;
-    hop = network.name_of(table, uuid);
-    std::tie(hop.detail, hop.drops) = effect_of(table, network.table(table).at(uuid));
+    const auto& [table, hinted] = row->second;
+    const std::optional<Uuid> uuid = table == "NAT" ? acting_nat(flow, datapath.second, hinted) : hinted;
+    if (!uuid) return;
+    hop = network.name_of(table, *uuid);
+    std::tie(hop.detail, hop.drops) = effect_of(table, network.table(table).at(*uuid));
   } else if ((flow.actions.contains("drop;") || flow.actions.contains("/* drop */")) &&
              (hops.empty() || !hops.back().drops)) {
     const std::string& port = (flow.stage.starts_with("ls_in") ? sender : receiver).port;
@@ -397,8 +413,11 @@ Result<std::vector<AclHit>> Explainer::applied_acls(const Probe& probe, Outcome&
   const auto trace_packet = [&](const Frame& sent) -> Result<> {
     const std::vector<Entry> entries = std::exchange(entries_, {});
     const bool is_request = sent.is_from_client();
-    if (sent.kind == Frame::Kind::request) path = {};
-    if (sent.kind == Frame::Kind::request) hits.clear();
+    if (sent.kind == Frame::Kind::request) {
+      path = {};
+      hits.clear();
+      translations_.clear();
+    }
     // The later segments of a connection are shown only where they are what failed. So is address resolution.
     const bool is_later = sent.kind != Frame::Kind::request && sent.kind != Frame::Kind::reply;
     const bool is_shown =

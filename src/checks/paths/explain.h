@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -61,8 +62,9 @@ class Explainer {
   PortChoice port_of_route(std::string_view actions);
   PortChoice port_of_admission(const LogicalFlow& flow);
   PortChoice router_port(const std::string& name);
+  std::optional<Uuid> acting_nat(const LogicalFlow& flow, const Uuid& router, const Uuid& hinted);
   void add_hop(const LogicalFlow& flow, const RowId& datapath, const End& sender, const End& receiver,
-               std::vector<Hop>& hops) const;
+               std::vector<Hop>& hops);
 
   Testbed& testbed_;
   Prober& prober_;
@@ -74,6 +76,8 @@ class Explainer {
   std::map<std::string, Port> router_ports_;  ///< that an AclHit refers to; each has only its name
   std::map<std::uint64_t, RowId> datapaths_;  ///< by tunnel key
   std::map<std::uint32_t, RowId> rows_;       ///< by the first four bytes of the UUID
+  /// The routers and NAT rules that have translated the present conversation.
+  std::vector<std::pair<Uuid, Uuid>> translations_;
 };
 
 }  // namespace kiln::checks
