@@ -22,6 +22,7 @@ using Defined = std::map<std::string, Span>;
 struct Table {
   std::string_view one;
   Defined defined;
+  std::map<std::string, std::string> renamed = {};  ///< by the value of `moved`
 };
 
 template <typename Named>
@@ -41,7 +42,10 @@ Table table_of(std::string_view name, const Desired& desired) {
     return each->block.name == name || catalog::path_of(*each) == name;
   });
   KILN_ASSERT(kind != kinds.end());
-  return {(*kind)->one, places_of(desired.rows_of(**kind))};
+  Table table{(*kind)->one, places_of(desired.rows_of(**kind))};
+  for (const auto& [key, row] : desired.rows_of(**kind))
+    if (!row.moved.empty()) table.renamed.emplace(row.moved, key);
+  return table;
 }
 
 std::vector<std::string> names_in(const Defined& places) {
@@ -71,7 +75,7 @@ void check_references(const Decoded& decoded, Diags& diags) {
   for (const Reference& reference : decoded.references) {
     const auto [table, is_new] = tables.try_emplace(reference.table);
     if (is_new) table->second = table_of(reference.table, decoded.desired);
-    const auto& [kind, defined] = table->second;
+    const auto& [kind, defined, renamed] = table->second;
     if (defined.contains(reference.name) ||
         (reference.is_of_range && !reported.insert(reference.span).second))
       continue;
@@ -83,6 +87,10 @@ void check_references(const Decoded& decoded, Diags& diags) {
                               kind == "port"          ? "switches.<switch>.ports.<port>"
                               : kind == "router port" ? "routers.<router>.ports.<port>"
                                                       : fmt::format("{}.<name>", reference.table));
+      continue;
+    }
+    if (const auto now = renamed.find(reference.name); now != renamed.end()) {
+      diag.help = fmt::format("write its new name, `{}`", now->second);
       continue;
     }
     if (diags.size() > kSearches) continue;

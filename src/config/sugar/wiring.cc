@@ -42,7 +42,7 @@ void report_undefined_ports(Expansion& to, const std::string& text, const Span& 
   for (const auto& [name, row] : to.rows(catalog::logical_switch()))
     (name == text ? meant : names).push_back(name + "/*");
   for (const auto& [key, port] : to.rows(catalog::logical_switch_port()))
-    (port.name == text ? meant : names).push_back(key);
+    (port.name == text || port.moved == text ? meant : names).push_back(key);
   if (meant.empty()) meant = near_names(text, names);
   if (!meant.empty()) diag.help = "did you mean `" + meant.front() + "`?";
 }
