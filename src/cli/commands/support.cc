@@ -77,8 +77,8 @@ CommandSpec support_command() {
           .summary = "collect a support bundle",
           .detail =
               "Writes one archive with the output of status and doctor, the configuration, the journal, "
-              "and each node's versions, state, settings and logs. Keys, passwords and configured secrets "
-              "are left out.",
+              "and each node's versions, state, settings and logs. Keys, passwords and the secrets from "
+              "variables and files are left out.",
           .example = "kiln support -o edge.tar.gz",
           .takes_file = true,
           .options = {{"-o,--out", "FILE", "the archive to write (default: kiln-support-CLUSTER-TIME.tar.gz)",
