@@ -49,6 +49,7 @@ std::vector<Look> looks() {
   add(LogLook{.daemon = "nb", .since_ms = 1, .most = 9, .journal_cursor = "s=1", .file_cursor = ""});
   add(PackageLook{"ovn-central"});
   add(PackageLook{"ovn-host"});
+  add(StaleClientLook{"ovn-northd", Database::southbound});
   return looks;
 }
 

@@ -25,7 +25,8 @@ std::unexpected<Error> capture_failure(const std::string& interface, int number)
                                           ": " + std::generic_category().message(number));
 }
 
-/// What follows the Geneve or VXLAN header of a frame on the underlay, which has IPv4 and no VLAN tag.
+}  // namespace
+
 std::string_view inside_tunnel(std::string_view bytes) {
   constexpr std::size_t kUdpPort = 36, kTunnelHeader = 42, kFixedSize = 8, kGenevePort = 6081;
   if (bytes.size() < kTunnelHeader + kFixedSize) return {};
@@ -34,8 +35,6 @@ std::string_view inside_tunnel(std::string_view bytes) {
                                   : 0;
   return bytes.substr(std::min(kTunnelHeader + kFixedSize + options, bytes.size()));
 }
-
-}  // namespace
 
 Wire::~Wire() {
   for (const Link& link : links_) ::close(link.capture);

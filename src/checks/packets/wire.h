@@ -22,6 +22,9 @@ namespace kiln::checks {
 /// The network between the tunnel endpoints. Its frames are received without their tunnel headers.
 inline constexpr const char* kUnderlayInterface = "the underlay";
 
+/// What follows the Geneve or VXLAN header of a frame on the underlay, which has IPv4 and no VLAN tag.
+std::string_view inside_tunnel(std::string_view bytes);
+
 /// Sends and receives frames on the sandbox's dummy interfaces. Frames go in as OpenFlow messages, and come
 /// out in a capture file for each interface. The switch would read only one frame from an interface in each
 /// pass of its main loop, and a socket for each interface would make every pass slow.

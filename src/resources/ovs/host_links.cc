@@ -214,7 +214,7 @@ std::map<int, std::string> HostLinks::diverted_vlans(const std::string& bridge) 
     for (const LinkSeen& link : host_.links)
       if (!link.master.empty() && link.master != "ovs-system" && link.master == masters[at]) {
         add_vlans_on(link.name);
-        masters.push_back(link.name);
+        if (std::ranges::count(masters, link.name) == 0) masters.push_back(link.name);
       }
   return diverted;
 }
