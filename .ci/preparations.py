@@ -62,7 +62,9 @@ class Preparations:
         """`text` is the lab file and its helpers."""
         forget = ["env", f"KILN={self.kiln(preset)}", PARTS, "forget_old_snapshots"]
         return [self.step("delete old snapshots", forget, self.built(preset, "kiln") + self.packages("lab/packages.txt")),
-                *map(self.base_image, ["", *base_options(text)])]
+                *map(self.base_image, ["", *base_options(text)]),
+                *(self.step(f"build {commit}", [PARTS, "build_released", commit], [], Load.BUILD)
+                  for commit in re.findall(r"build/released/(\w+)", text))]
 
     def base_image(self, options: str) -> Job:
         name, command = f"lab base {options}".strip(), ["lab/lab", "base", *options.split()]

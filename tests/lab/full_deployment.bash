@@ -31,7 +31,7 @@ full_configuration() {
   local node
   {
     sed '/^\[nodes\./,/^$/d; /^\[defaults\.node\.bridges/,/^$/d; /^# Refuse a change/,$d
-      s/^name = "shop"/name = "lab"/; s/^\[ca\]/&\ndir = "pki"/; s/^nodes = .*/nodes = ["n2", "n3"]/' "$root/examples/cloud.toml"
+      s/^name = "shop"/name = "lab"/; s/^\[ca\]/&\ndir = "pki"/; s/^nodes = .*/nodes = ["n2", "n3"]/' "${examples:-$root/examples}/cloud.toml"
     cat << 'TOML'
 [central]
 election-timer-ms = 4000
