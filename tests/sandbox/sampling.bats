@@ -44,6 +44,21 @@ probes() { kiln test --json | jq '[.checks[].probes[]] | length'; }
   [ "$(kiln test --format=html --exhaustive | grep 'scope="row"')" = "$sampled" ]
 }
 
+@test "the cloud and a router with learned routes have the verdicts and the matrix of all probes" {
+  {
+    cat "$root/examples/cloud.toml"
+    sed -n '/^\[nodes/q; s/203\.0\.113\./198.18.0./; /^\[bgp\]/,$p' "$root/examples/bgp.toml"
+    printf '[nodes.%s]\nbgp.interfaces = ["eth2"]\n' n2 n3
+    printf '[[checks]]\nfrom = "*"\nto = "*"\ntcp = 22\nexpect = "deny"\n'
+  } > "$file"
+  for option in '' --exhaustive; do
+    run -1 kiln test --format=html --json-into result.json ${option:+"$option"}
+    { grep 'scope="row"' <<< "$output"; jq -c '[.checks[].result]' result.json; } > "verdicts$option"
+  done
+  [ "$(tail -n 1 verdicts)" = '["passed","passed","passed","passed","passed","passed","passed","failed"]' ]
+  diff verdicts verdicts--exhaustive
+}
+
 @test "a floating IP among 50 subnets with ports of their own is compared" {
   add 'cluster.name = "lab"' "$uplink"
   for n in {1..50}; do

@@ -46,6 +46,18 @@ const network::RoutingTable& Forwarding::routing_table(const network::Row& route
   return routing_tables_.try_emplace(&router, network().model(), router).first->second;
 }
 
+std::optional<std::string> Forwarding::routes_to(const network::Row& router, const Ip& destination) const {
+  const network::RoutingTable& table = routing_table(router);
+  if (network().is_address_of_router(router.uuid, destination) || table.has_source_route_to_link())
+    return std::nullopt;
+  std::string text;
+  for (const network::RoutingTable::Entry* entry : table.containing(destination)) {
+    if (entry->port != nullptr && !entry->next_hop) return std::nullopt;
+    text += (entry->row != nullptr ? entry->row : entry->port)->uuid.text();  // a learned route has no row
+  }
+  return text;
+}
+
 std::vector<Course> Forwarding::follow(const Probe& probe, Packets packets) const {
   const std::vector<FirstHop> hops = first_hops(probe, network());
   std::vector<Course> courses;

@@ -95,6 +95,9 @@ class Forwarding {
   const Network& network() const { return rules_.network(); }
 
   const network::RoutingTable& routing_table(const network::Row& router) const;
+  /// A text that is equal for the destinations that a router routes alike. Nothing if the address is the
+  /// router's own, or may be on one of its links.
+  std::optional<std::string> routes_to(const network::Row& router, const Ip& destination) const;
 
   /// One for each of first_hops().
   std::vector<Course> follow(const Probe& probe, Packets packets = Packets::of_probe) const;

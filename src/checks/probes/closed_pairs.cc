@@ -91,13 +91,9 @@ std::optional<std::string> ClosedPairs::key_of_target(const End& from, const End
         !analysis_.forwarding.hops_of_physical_router(to.ip).empty())
       return std::nullopt;
     if (router == nullptr) continue;
-    const network::RoutingTable& table = analysis_.forwarding.routing_table(*router);
-    if (network.is_address_of_router(datapath, to.ip) || table.has_source_route_to_link())
-      return std::nullopt;
-    for (const network::RoutingTable::Entry* entry : table.containing(to.ip)) {
-      if (entry->port != nullptr && !entry->next_hop) return std::nullopt;
-      key += entry->row->uuid.text();
-    }
+    const std::optional<std::string> routes = analysis_.forwarding.routes_to(*router, to.ip);
+    if (!routes) return std::nullopt;
+    key += *routes;
   }
   return key;
 }

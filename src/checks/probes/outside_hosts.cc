@@ -39,13 +39,9 @@ std::optional<std::string> OutsideHosts::treatment(const Ip& ip, const End& host
   }
   for (const Uuid& datapath : datapaths) {
     if (const network::Row* const router = network.model().find(catalog::logical_router(), datapath)) {
-      if (network.is_address_of_router(datapath, ip)) return std::nullopt;
-      const network::RoutingTable& table = forwarding_.routing_table(*router);
-      if (table.has_source_route_to_link()) return std::nullopt;
-      for (const network::RoutingTable::Entry* entry : table.containing(ip)) {
-        if (entry->port != nullptr && !entry->next_hop) return std::nullopt;
-        text += entry->row->uuid.text();
-      }
+      const std::optional<std::string> routes = forwarding_.routes_to(*router, ip);
+      if (!routes) return std::nullopt;
+      text += *routes;
     }
     text += forwarding_.rules().address_results(datapath, ip);
   }
