@@ -13,6 +13,7 @@ load git
 
 released=$root/build/released/be525148
 examples=$released/examples
+export XDG_CACHE_HOME=$root/build/cache # OVN for the checks
 earlier() { KILN=$released/build/release/kiln "$@"; }
 
 # NODE NAMESPACE ADDRESS:PORT
@@ -54,6 +55,7 @@ write_configuration() {
   lab peer
   for peer in n91 n92; do eventually 60 at_peer "$peer" "neighbor hosts password $KILN_BGP_PASSWORD"; done
   full_configuration
+  sed -i '/^\[firewall\]/,/^$/d' "$file" # the kernel of n5 and n6 has no nftables
   key n5 'services = ["chassis", "switch"]\nbgp = { interfaces = ["eth2", "eth3"] }'
   key n6 'services = ["chassis", "switch"]\nbgp = { interfaces = ["eth2", "eth3"], daemon = "frr" }'
   {
@@ -131,6 +133,7 @@ provider_runs() { on "$1" cmp /usr/local/lib/kiln-provider/kiln - < "$KILN"; }
 
 @test "a plan that the earlier release saved applies" {
   run -0 kiln apply earlier.plan
+  shows "UDP from port 53 was not tried"
   on n1 ovn-nbctl get Logical_Switch_Port db-db2 addresses
   earlier provider_runs n1
   nothing_is_lost

@@ -64,6 +64,43 @@ is_healthy_with_a_note() {
   is_healthy_with_a_note
 }
 
+@test "the gap for port 53 in earlier rows does not stop a repair, and kiln verify still finds it" {
+  network_configured
+  cat >> "$file" << TOML
+[watch]
+apply = ["drift"]
+
+[safety]
+on-failed-check = "rollback"
+
+[routers.r]
+
+[switches.db]
+subnet = "10.0.2.0/24"
+router = "r"
+ports."db[1-2]" = { security-groups = "db" }
+
+[security-groups.db]
+
+[[checks]]
+from = "db/*"
+to = "@db"
+udp = "1-65535"
+expect = "deny"
+TOML
+  in_git
+  eventually 60 apply
+  set_record runs "$(record runs | sed -E 's/ [0-9]+(\\n|$)/ 2\1/g')"
+  ovn-nbctl --type=switch acl-del db -- lsp-del db-db2
+  run kiln watch
+  ovn-nbctl get Logical_Switch_Port db-db2 name
+  [ -z "$(ovn-nbctl --type=switch acl-list db)" ]
+  run -1 kiln verify
+  shows "udp.src 53"
+  run -0 apply
+  run -0 kiln verify
+}
+
 @test "the configured rows in a database of c8faa6a0 are healthy" {
   local sample=$root/tests/compat/samples/c8faa6a0/external
   existing_ovn

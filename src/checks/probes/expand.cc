@@ -373,7 +373,10 @@ class ConnectionProbes {
         (context_.exempts_every_port || may_have_dns_port(probe, network_))) {
       Probe from_dns = probe;
       from_dns.header.source_port = kDnsPort;
-      context_.sampler.add_evasion(number, from_dns, path, accepts_, first_probe_);
+      if (network_.desired().defaults_version >= kDnsBypassDefaults)
+        context_.sampler.add_evasion(number, from_dns, path, accepts_, first_probe_);
+      else if (std::ranges::count(expansion_.notes, kOpenInEarlierRows) == 0)
+        expansion_.notes.emplace_back(kOpenInEarlierRows);
     }
     const auto has_unused_gateway = [&](const End& end) {
       return !end.port.empty() && !end.ip.v6 && network_.ports().at(end.port).unused_gateway;

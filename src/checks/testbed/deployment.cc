@@ -18,6 +18,7 @@
 #include "catalog/catalog.h"
 #include "checks/compare/changed_paths.h"
 #include "checks/packets/monitors.h"
+#include "checks/paths/dns_responder.h"
 #include "checks/probes/check_plan.h"
 #include "checks/probes/expand.h"
 #include "checks/run.h"
@@ -49,6 +50,7 @@ void conclude(StepReport& report, const CheckResult& check) {
     if (check.is_expected(result) || failures.size() >= kShownFailures) continue;
     failures.push_back(result_line(result));
   }
+  if (std::ranges::count(check.notes, kOpenInEarlierRows) > 0) report.text = kOpenInEarlierRows;
   conclude(report, std::move(failures), check.problems.size() + check.failures());
   report.evidence = Evidence::sandbox;
   report.undecided = check.is_undecided();
