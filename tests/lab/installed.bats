@@ -23,12 +23,12 @@ tutorial_works_after() { # COMMANDS-OF-ROOT COMMANDS-OF-THE-USER
     { echo "APT::Get::Assume-Yes true; APT::Install-Recommends false;" > /etc/apt/apt.conf.d/yes
       printf "#!/bin/sh\nexit 101\n" | install /dev/stdin /usr/sbin/policy-rc.d
       apt-get update
-      (cd /root; DEBIAN_FRONTEND=noninteractive bash -e "$0/root.sh")
+      (cd /root; DEBIAN_FRONTEND=noninteractive bash -le "$0/root.sh")
       rm -rf /src /root/kiln
       useradd --create-home reader
       runuser -l reader -c "cd $0 && bash -e user.sh"
     } < /dev/null
-    exec runuser -l reader -s /bin/bash' "$handover"
+    exec runuser -l reader -w LANG -s /bin/bash' "$handover"
   [[ $output == [1-9]*" blocks" ]]
 }
 
