@@ -44,6 +44,12 @@ std::vector<std::string> FormerKeys::of(const RowSpec& spec) const {
   return find(spec, spec.generated ? with_former_names(spec.key()) : std::vector{spec.key()});
 }
 
+std::string FormerKeys::successor(const RowKind& kind, const std::string& former) const {
+  for (const auto& [key, spec] : desired_.rows_of(kind))
+    if (std::ranges::count(of(spec), former) > 0) return key;
+  return "";
+}
+
 std::vector<std::string> FormerKeys::find(const RowSpec& spec, std::vector<std::string> keys) const {
   if (!spec.moved.empty()) keys.insert(keys.begin(), spec.moved);
   for (const std::string& parent : of_parent(spec)) {

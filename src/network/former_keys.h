@@ -30,6 +30,8 @@ class FormerKeys {
 
   /// The most likely key is first. None of them is a key of the configuration.
   std::vector<std::string> of(const RowSpec& spec) const;
+  /// The key of the row that had this key, or "". It looks at every row of the kind.
+  std::string successor(const RowKind& kind, const std::string& former) const;
 
  private:
   std::vector<std::string> find(const RowSpec& spec, std::vector<std::string> keys) const;

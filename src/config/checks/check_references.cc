@@ -9,6 +9,7 @@
 #include "catalog/catalog.h"
 #include "config/checks/check.h"
 #include "config/decoding/format.h"
+#include "network/former_keys.h"
 
 // Does every key that names a thing of another table name one that is there?
 
@@ -22,7 +23,7 @@ using Defined = std::map<std::string, Span>;
 struct Table {
   std::string_view one;
   Defined defined;
-  std::map<std::string, std::string> renamed = {};  ///< by the value of `moved`
+  const RowKind* rows = nullptr;  ///< null if the things are no rows
 };
 
 template <typename Named>
@@ -42,10 +43,15 @@ Table table_of(std::string_view name, const Desired& desired) {
     return each->block.name == name || catalog::path_of(*each) == name;
   });
   KILN_ASSERT(kind != kinds.end());
-  Table table{(*kind)->one, places_of(desired.rows_of(**kind))};
-  for (const auto& [key, row] : desired.rows_of(**kind))
-    if (!row.moved.empty()) table.renamed.emplace(row.moved, key);
-  return table;
+  return {(*kind)->one, places_of(desired.rows_of(**kind)), *kind};
+}
+
+/// The name that `moved` has given the thing, or "".
+std::string new_name(const Reference& reference, const RowKind* rows, const Desired& desired) {
+  if (rows != nullptr) return network::FormerKeys(desired).successor(*rows, reference.name);
+  for (const auto& [name, group] : desired.security_groups)
+    if (reference.table == "security-groups" && group.moved == reference.name) return name;
+  return "";
 }
 
 std::vector<std::string> names_in(const Defined& places) {
@@ -75,7 +81,7 @@ void check_references(const Decoded& decoded, Diags& diags) {
   for (const Reference& reference : decoded.references) {
     const auto [table, is_new] = tables.try_emplace(reference.table);
     if (is_new) table->second = table_of(reference.table, decoded.desired);
-    const auto& [kind, defined, renamed] = table->second;
+    const auto& [kind, defined, rows] = table->second;
     if (defined.contains(reference.name) ||
         (reference.is_of_range && !reported.insert(reference.span).second))
       continue;
@@ -89,11 +95,11 @@ void check_references(const Decoded& decoded, Diags& diags) {
                                                       : fmt::format("{}.<name>", reference.table));
       continue;
     }
-    if (const auto now = renamed.find(reference.name); now != renamed.end()) {
-      diag.help = fmt::format("write its new name, `{}`", now->second);
+    if (diags.size() > kSearches) continue;
+    if (const std::string now = new_name(reference, rows, decoded.desired); !now.empty()) {
+      diag.help = fmt::format("write its new name, `{}`", now);
       continue;
     }
-    if (diags.size() > kSearches) continue;
     const std::vector<std::string> names = names_in(defined);
     diag.notes.push_back({.text = fmt::format("defined names: {}", names_in_short(names)), .span = {}});
     if (kind == "port" && reference.name.find('/') == std::string::npos) {

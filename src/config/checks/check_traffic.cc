@@ -49,6 +49,7 @@ std::string help_for_endpoint(const std::string& text, const Desired& desired) {
   for (const auto& [name, row] : desired.rows_of(catalog::address_set()))
     (name == text ? meant : names).push_back('$' + name);
   names.emplace_back(kOutsideEndpoint);
+  if (std::string now = renamed_endpoint(desired, text); !now.empty()) meant = {std::move(now)};
   if (meant.empty()) meant = near_names(text, names);
   if (!meant.empty()) return "did you mean `" + meant.front() + "`?";
   if (text.starts_with("load-balancer/")) return "define it in [load-balancers], or remove the check";

@@ -1,5 +1,7 @@
 #include "config/sugar/endpoints.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <optional>
 #include <set>
@@ -11,6 +13,7 @@
 #include "catalog/catalog.h"
 #include "config/sugar/wiring.h"
 #include "model/traffic.h"
+#include "network/former_keys.h"
 #include "network/ports.h"
 
 namespace kiln::config {
@@ -48,6 +51,27 @@ std::optional<std::vector<const RowSpec*>> find_ports(const Desired& desired, co
 
 bool names_outside(const Desired& desired, const std::string& text) {
   return text == kOutsideEndpoint && !desired.workloads.contains(text);
+}
+
+std::string renamed_endpoint(const Desired& desired, const std::string& text) {
+  for (const auto& [name, group] : desired.security_groups)
+    if (!group.moved.empty() && text == '@' + group.moved) return '@' + name;
+  struct Form {
+    std::string before;
+    const RowKind& kind;
+    std::string after = {};
+  };
+  const network::FormerKeys former(desired);
+  for (const auto& [before, kind, after] :
+       {Form{"", catalog::logical_switch_port()}, Form{"", catalog::logical_switch(), "/*"},
+        Form{"@", catalog::port_group()}, Form{"$", catalog::address_set()},
+        Form{"load-balancer/", catalog::load_balancer()}}) {
+    if (!text.starts_with(before) || !text.ends_with(after)) continue;
+    const std::string key =
+        former.successor(kind, text.substr(before.size(), text.size() - before.size() - after.size()));
+    if (!key.empty()) return fmt::format("{}{}{}", before, key, after);
+  }
+  return "";
 }
 
 std::vector<const RowSpec*> find_sets(const Desired& desired, const std::string& text) {

@@ -20,6 +20,9 @@ std::optional<std::vector<const RowSpec*>> find_ports(const Desired& desired, co
 /// True for `outside`, unless a workload has that name.
 bool names_outside(const Desired& desired, const std::string& text);
 
+/// What an endpoint is called after the `moved` that renames it, or "".
+std::string renamed_endpoint(const Desired& desired, const std::string& text);
+
 /// The rows of the address set that `$name` names: two if it has both IP versions, and none if it is not
 /// defined.
 std::vector<const RowSpec*> find_sets(const Desired& desired, const std::string& text);

@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -42,7 +43,8 @@ void report_undefined_ports(Expansion& to, const std::string& text, const Span& 
   for (const auto& [name, row] : to.rows(catalog::logical_switch()))
     (name == text ? meant : names).push_back(name + "/*");
   for (const auto& [key, port] : to.rows(catalog::logical_switch_port()))
-    (port.name == text || port.moved == text ? meant : names).push_back(key);
+    (port.name == text ? meant : names).push_back(key);
+  if (std::string now = renamed_endpoint(to.desired(), text); !now.empty()) meant = {std::move(now)};
   if (meant.empty()) meant = near_names(text, names);
   if (!meant.empty()) diag.help = "did you mean `" + meant.front() + "`?";
 }
