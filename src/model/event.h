@@ -89,6 +89,7 @@ struct StepReport {
   TakenBack taken_back = TakenBack::no;
   Evidence evidence = Evidence::none;  ///< only of a check
   bool undecided = false;              ///< a check that failed without being disproved
+  bool is_partial = false;             ///< a check that left out the tests which `text` names
 
   /// True for a check that was run and has shown its claim to be false.
   bool is_disproved() const {

@@ -6,7 +6,7 @@ load network
 
 options() { ovn-nbctl get Logical_Router_Port r-uplink options; }
 
-# An uplink for an overlay and a VLAN, with its rows and run records as be525148 wrote them.
+# An uplink for an overlay and a VLAN, with its rows and its rows and run records as be525148 wrote them.
 earlier_uplink() {
   network_configured
   map_physnet public
@@ -64,7 +64,8 @@ is_healthy_with_a_note() {
   is_healthy_with_a_note
 }
 
-@test "the gap for port 53 in earlier rows does not stop a repair, and kiln verify still finds it" {
+# CHECK   A security group with this check, and run records as be525148 wrote them.
+earlier_group() {
   network_configured
   cat >> "$file" << TOML
 [watch]
@@ -84,19 +85,40 @@ ports."db[1-2]" = { security-groups = "db" }
 
 [[checks]]
 from = "db/*"
-to = "@db"
-udp = "1-65535"
-expect = "deny"
+$1
 TOML
   in_git
   eventually 60 apply
   set_record runs "$(record runs | sed -E 's/ [0-9]+(\\n|$)/ 2\1/g')"
-  ovn-nbctl --type=switch acl-del db -- lsp-del db-db2
-  run kiln watch
+  ovn-nbctl --type=switch acl-del db -- destroy Address_Set "$(owned Address_Set dns_bypass)" \
+    -- remove Port_Group db acls "$(owned ACL router-replies)"
+}
+
+owned() { ovn-nbctl --format=csv --data=bare --columns=_uuid,external_ids list "$1" | grep "$2" | cut -d, -f1; }
+
+@test "the gap for port 53 in earlier rows does not stop a repair, and no watcher clears its failure" {
+  earlier_group $'to = "@db"\nudp = "1-65535"\nexpect = "deny"'
+  ovn-nbctl lsp-del db-db2
+  run -0 kiln watch
   ovn-nbctl get Logical_Switch_Port db-db2 name
   [ -z "$(ovn-nbctl --type=switch acl-list db)" ]
   run -1 kiln verify
   shows "udp.src 53"
+  run kiln watch
+  shows "UDP from port 53 was not tried"
+  run -1 kiln status
+  shows "it has failed since"
+  run -0 apply
+  run -0 kiln verify
+}
+
+@test "a watcher accepts earlier rows that may drop the replies of a router, and says so" {
+  earlier_group $'to = "10.0.2.1"\nicmp = true'
+  run -0 kiln watch
+  shows "echo reply was not tested"
+  run -0 kiln status
+  run -1 kiln verify
+  shows "depends on the datapath"
   run -0 apply
   run -0 kiln verify
 }

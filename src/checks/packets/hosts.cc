@@ -10,6 +10,7 @@
 
 #include "checks/packets/setup_messages.h"
 #include "checks/paths/dns_responder.h"
+#include "checks/paths/earlier_rows.h"
 #include "checks/paths/uncertain_replies.h"
 #include "checks/probes/limits.h"
 #include "checks/testbed/adapt.h"
@@ -358,8 +359,13 @@ void Hosts::on_frame(const std::string& interface, const Frame& frame) {
   Attempt& attempt = *conversation.attempt;
   const bool is_router_echo =
       frame.kind == FrameKind::reply && frame.protocol == Protocol::icmp && attempt.receiver.empty();
-  if (is_router_echo && attempt.doubt.empty() && testbed_.chassis().may_use_kernel())
-    attempt.doubt = answer_depends_on_datapath(*attempt.probe, frame, port, forwarding_);
+  if (is_router_echo && attempt.doubt.empty() && testbed_.chassis().may_use_kernel()) {
+    std::string doubt = answer_depends_on_datapath(*attempt.probe, frame, port, forwarding_);
+    if (doubt.empty() || forwarding_.network().desired().defaults_version >= kRouterReplyGap.closed_by)
+      attempt.doubt = std::move(doubt);
+    else
+      attempt.assumption = kRouterReplyGap.note;
+  }
   if (frame.kind == FrameKind::refusal) return on_refusal(frame, conversation);
   // OVN itself answers some requests. Any other packet must be the one that is on its way.
   const Frame& awaited = conversation.last.frame;

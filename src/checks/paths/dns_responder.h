@@ -14,12 +14,6 @@ namespace kiln::checks {
 
 inline constexpr int kDnsPort = 53;
 
-/// The version of the defaults from which security groups drop those packets. A saved plan or a watcher that
-/// keeps earlier rows cannot close the gap, so its checks get this note instead of a probe from port 53.
-inline constexpr int kDnsBypassDefaults = 4;
-inline constexpr const char* kOpenInEarlierRows =
-    "UDP from port 53 was not tried: the rows of the earlier release may admit it until you run `kiln apply`";
-
 /// False for a router.
 bool has_dns_records(const Uuid& datapath, const Network& network);
 

@@ -19,6 +19,7 @@
 #include "base/text.h"
 #include "checks/packets/host_setup.h"
 #include "checks/paths/dns_responder.h"
+#include "checks/paths/earlier_rows.h"
 #include "checks/paths/network.h"
 #include "checks/probes/classes.h"
 #include "checks/probes/endpoints.h"
@@ -373,10 +374,11 @@ class ConnectionProbes {
         (context_.exempts_every_port || may_have_dns_port(probe, network_))) {
       Probe from_dns = probe;
       from_dns.header.source_port = kDnsPort;
-      if (network_.desired().defaults_version >= kDnsBypassDefaults)
+      // No rows close the gap of an OVN that exempts every port.
+      if (context_.exempts_every_port || network_.desired().defaults_version >= kDnsPortGap.closed_by)
         context_.sampler.add_evasion(number, from_dns, path, accepts_, first_probe_);
-      else if (std::ranges::count(expansion_.notes, kOpenInEarlierRows) == 0)
-        expansion_.notes.emplace_back(kOpenInEarlierRows);
+      else if (std::ranges::count(expansion_.notes, kDnsPortGap.note) == 0)
+        expansion_.notes.emplace_back(kDnsPortGap.note);
     }
     const auto has_unused_gateway = [&](const End& end) {
       return !end.port.empty() && !end.ip.v6 && network_.ports().at(end.port).unused_gateway;

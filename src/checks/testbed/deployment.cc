@@ -18,7 +18,7 @@
 #include "catalog/catalog.h"
 #include "checks/compare/changed_paths.h"
 #include "checks/packets/monitors.h"
-#include "checks/paths/dns_responder.h"
+#include "checks/paths/earlier_rows.h"
 #include "checks/probes/check_plan.h"
 #include "checks/probes/expand.h"
 #include "checks/run.h"
@@ -50,7 +50,11 @@ void conclude(StepReport& report, const CheckResult& check) {
     if (check.is_expected(result) || failures.size() >= kShownFailures) continue;
     failures.push_back(result_line(result));
   }
-  if (std::ranges::count(check.notes, kOpenInEarlierRows) > 0) report.text = kOpenInEarlierRows;
+  for (const GapInEarlierRows& gap : kGapsInEarlierRows)
+    if (std::ranges::count(check.notes, gap.note) > 0) {
+      report.text += fmt::format("{}{}", report.text.empty() ? "" : "\n", gap.note);
+      report.is_partial = true;
+    }
   conclude(report, std::move(failures), check.problems.size() + check.failures());
   report.evidence = Evidence::sandbox;
   report.undecided = check.is_undecided();

@@ -57,7 +57,9 @@ void CheckRecord::update(const Desired& desired, const std::vector<StepReport>& 
     const CheckSpec* const check = check_of(desired, report.step);
     const auto entry = check == nullptr ? checks.end() : checks.find(digest_of_check(*check));
     if (entry == checks.end() || report.evidence == Evidence::none) continue;
-    if (report.status == StepStatus::done) entry->second = {CheckState::passed};
+    // A partial run may have left out the test that failed.
+    if (report.status == StepStatus::done && (!report.is_partial || entry->second.since.empty()))
+      entry->second = {CheckState::passed};
     const CheckState state = report.undecided ? CheckState::undecided : CheckState::failed;
     // The text of a failure can differ from run to run, so the first one stays.
     if (report.status == StepStatus::failed && entry->second.state != state)

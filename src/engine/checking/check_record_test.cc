@@ -55,6 +55,18 @@ TEST(CheckRecord, a_failure_stays_until_a_run_passes) {
   EXPECT_EQ(failures_after(StepStatus::done, Evidence::hosts, 4), " ");
 }
 
+TEST(CheckRecord, a_partial_run_clears_no_failure) {
+  const Desired desired = with_one_check();
+  StepReport partial = result_of_check(StepStatus::done, Evidence::sandbox);
+  partial.is_partial = true;
+  CheckRecord record;
+  record.follow(desired);
+  record.update(desired, {partial}, {});
+  EXPECT_EQ(record.checks.begin()->second.state, CheckRecord::Entry::State::passed);
+  record.update(desired, {result_of_check(StepStatus::failed, Evidence::sandbox), partial}, {});
+  EXPECT_EQ(record.checks.begin()->second.state, CheckRecord::Entry::State::failed);
+}
+
 TEST(CheckRecord, a_check_that_is_deleted_is_forgotten_and_another_format_is_not_read) {
   CheckRecord record;
   record.follow(with_one_check());

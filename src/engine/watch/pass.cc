@@ -181,6 +181,8 @@ class WatchPass {
                                      check.host,
                                      join(split(check.text, '\n'), "; "),
                                      "correct the cause, and confirm with `kiln verify`"});
+      else if (check.is_partial)
+        warnings_.push_back(check.title + ": " + join(split(check.text, '\n'), "; "));
     if (!watched_.stands_by() && !checks.empty())
       if (const Result<> recorded =
               record_checks(*wanted_, checks, true, session->seams(), session->limits());
