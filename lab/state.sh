@@ -59,11 +59,14 @@ nodes() {
 
 # Waits for the lock on FILE and keeps it until this shell ends; MODE is -x or -s.
 hold() {
-  local file=$1 mode=${2:--x} fd
+  local file=$1 mode=${2:--x} fd failures=0
   while :; do
     # Whoever goes may remove the folder with the last lab.
     mkdir -p "$(dirname "$file")"
-    { exec {fd}>>"$file"; } 2>/dev/null || continue
+    if ! { exec {fd}>>"$file"; } 2>/dev/null; then
+      ((++failures < 100)) || die "cannot create the lock file $file: check its directory and the free space"
+      continue
+    fi
     flock "$mode" "$fd"
     # The one who held it may have removed the file: then nobody else will find our lock.
     [ "$file" -ef "/proc/$BASHPID/fd/$fd" ] && return

@@ -94,3 +94,9 @@ EOF
   run -69 sid_mirror "file:$PWD/debian"
   [[ $output == *"has 26.09.0-1"*"cannot read sid from file:$PWD/archive"*"set KILN_DEBIAN_ARCHIVE"* ]]
 }
+
+@test "a lock file that cannot be created is an error, and no endless wait" {
+  mkdir taken.lock
+  run -69 hold "$PWD/taken.lock"
+  [[ $output == *"cannot create the lock file"* ]]
+}
