@@ -10,7 +10,7 @@ PARTS = ".ci/parts"
 
 def base_options(text: str) -> list[str]:
     """The options of `lab/lab base` for each image, beside the default one, that a lab file needs. Labs have no network."""
-    starts = "\n".join(re.findall(r"(?:lab_setup|lab up) .*", text))
+    starts = "\n".join(re.findall(r"(?:lab_setup|lab up|lab base) .*", text))
     hosts = re.findall(r"--bare|--vm|--kernel(?:=built)?|--release [a-z]+(?: --kernel)?", starts)
     release = [option for option in hosts if option.startswith("--release")][:1]
     offers = [" ".join([*release, "--offer", offer]) for offer in re.findall(r"lab offer ([a-z0-9-]+)", text)]

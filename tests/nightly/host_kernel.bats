@@ -7,6 +7,7 @@ load layouts
 
 setup_file() {
   export KILN_LAYOUT_KERNEL=${KILN_LAYOUT_KERNEL:-built}
+  [ "$KILN_LAYOUT_KERNEL" != built ] || lab base --vm --kernel=built
   lab_named
   site_setup
 }
