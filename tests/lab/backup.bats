@@ -59,6 +59,19 @@ opened() { # FILE SCHEMA: on a host, whose ovsdb-tool reads it whole
   assert_converged
 }
 
+@test "a restore names the bound ports that it deletes before it asks for confirmation" {
+  on n1 ovn-nbctl -- lsp-add ls1 plugged -- lsp-add ls1 unplugged
+  on n2 ovs-vsctl add-port br-int plugged -- set Interface plugged type=internal external_ids:iface-id=plugged
+  eventually 60 on n2 ovs-vsctl get Interface plugged external_ids:ovn-installed
+  run ! kiln restore "$(first)" "$file" --db nb < /dev/null
+  [[ $output == *"their guests lose the network: plugged on n2;"* ]]
+  [ "$(row_count Logical_Switch_Port)" = 4 ]
+  on n2 ovs-vsctl del-port plugged
+  run -0 kiln restore "$(first)" "$file" --db nb --name lab
+  [[ $output != *"lose the network"* ]]
+  [ "$(row_count Logical_Switch_Port)" = 2 ]
+}
+
 @test "both databases: chassis and ports are back, and the network works" {
   on n1 sh -c 'ovn-sbctl chassis-del n2; ovn-nbctl ls-del ls1'
   run -0 kiln restore "$(first)" "$file" --name lab
