@@ -98,6 +98,7 @@ Result<> launch_ovn(FakeHost& host, const std::string& name, FakeUnit& unit) {
   const std::string key = argument(unit, "--private-key");
   if (!key.empty() && !host.exists(key)) return fail(ErrorCode::failed, key + ": no such file");
   unit.certificate = host.content(argument(unit, "--certificate"));
+  unit.trusted = host.content(resources::kTrustPath);
   for (const Database database : {Database::northbound, Database::southbound}) {
     if (name != server_unit(database)) continue;
     if (const auto made = host.databases.find(database); made != host.databases.end()) {
@@ -130,6 +131,7 @@ Result<> launch_relay(const FakeHost& host, FakeUnit& unit) {
   const std::string key = argument(unit, "--private-key");
   if (!host.exists(key)) return fail(ErrorCode::failed, key + ": no such file");
   unit.certificate = host.content(argument(unit, "--certificate"));
+  unit.trusted = host.content(resources::kTrustPath);
   return {};
 }
 

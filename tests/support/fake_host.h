@@ -29,6 +29,7 @@ struct FakeUnit {
   std::string loaded;  ///< unit file and drop-in as systemd last read them
   std::vector<std::string> command_line;
   std::string certificate;  ///< PEM that the daemon has in memory
+  std::string trusted;      ///< the CA file when the daemon started
   std::string program;      ///< version of its package that the daemon was started from
   std::int64_t since_us = 0;
   int starts = 0;

@@ -61,14 +61,14 @@ void mark_installed(FakeHost& host, const std::string& iface_id, bool installed,
 
 }  // namespace
 
-bool FakeNetwork::reaches(const FakeHost& host, const std::string& remotes, const std::string& certificate,
+bool FakeNetwork::reaches(const FakeHost& host, const std::string& remotes, const FakeUnit& client,
                           Database database) const {
   for (const std::string& remote : split(remotes, ','))
     for (const auto& [name, server] : hosts_) {
       if (remote.ends_with(':' + std::to_string(kRelayPort)) &&
           server.has_address(addresses_in(remote).front()) && !firewall.contains({host.name, name}) &&
           admits(server, host, kRelayPort) && relay_serves(server) &&
-          tls_works(server, server.units.at(kRelayUnit).certificate, host, certificate))
+          tls_works(server, server.units.at(kRelayUnit), host, client))
         return true;
       const FakeRaft::Cluster* cluster = raft(database).cluster_of(name);
       const bool unrestricted = remote.ends_with(':' + std::to_string(kUnrestrictedPort));
@@ -81,7 +81,7 @@ bool FakeNetwork::reaches(const FakeHost& host, const std::string& remotes, cons
       if (!server.has_address(address) || !admits(server, host, number)) continue;
       const FakeUnit* unit = unit_of(server, std::string(server_unit(database)));
       if (unit && unrestricted && !argument(*unit, "--remote").starts_with("pssl" + port)) continue;
-      if (unit && tls_works(server, unit->certificate, host, certificate)) return true;
+      if (unit && tls_works(server, *unit, host, client)) return true;
     }
   return false;
 }
@@ -91,7 +91,7 @@ bool FakeNetwork::relay_serves(const FakeHost& host) const {
   const FakeUnit& unit = host.units.at(kRelayUnit);
   const std::string source =
       unit.command_line.back().substr(std::string_view(resources::kRelaySourcePrefix).size());
-  return reaches(host, source, unit.certificate, Database::southbound);
+  return reaches(host, source, unit, Database::southbound);
 }
 
 Fact FakeNetwork::relay_status(const FakeHost& host) const {
@@ -102,11 +102,11 @@ Fact FakeNetwork::relay_status(const FakeHost& host) const {
 }
 
 bool FakeNetwork::provider_has_database(const FakeHost& host) const {
+  FakeUnit provider;
+  provider.certificate = host.content(resources::certificate_path(kProviderName));
   return std::ranges::any_of(
       split(host.content(service_kind(kProviderService).mark), '"'), [&](const std::string& word) {
-        return word.starts_with("ssl:") &&
-               reaches(host, word, host.content(resources::certificate_path(kProviderName)),
-                       Database::northbound);
+        return word.starts_with("ssl:") && reaches(host, word, provider, Database::northbound);
       });
 }
 
@@ -152,8 +152,8 @@ void FakeNetwork::run_northd() {
           version_numbers(schema_of(database, unit->program)) > version_numbers(raft(database).schema))
         return false;
     return unit && host.running(kNorthdUnit) &&
-           reaches(host, argument(*unit, "--ovnnb-db"), unit->certificate, Database::northbound) &&
-           reaches(host, argument(*unit, "--ovnsb-db"), unit->certificate, Database::southbound);
+           reaches(host, argument(*unit, "--ovnnb-db"), *unit, Database::northbound) &&
+           reaches(host, argument(*unit, "--ovnsb-db"), *unit, Database::southbound);
   };
   if (!hosts_.contains(active_northd_) || !works(hosts_.at(active_northd_))) {
     const auto next = std::ranges::find_if(hosts_, [&](const auto& entry) { return works(entry.second); });
@@ -253,7 +253,7 @@ void FakeNetwork::make_tunnels(FakeHost& host, const std::string& name, bool non
 
 bool FakeNetwork::knows_southbound(const FakeHost& host) const {
   const FakeUnit* unit = unit_of(host, kControllerUnit);
-  return unit && reaches(host, external_id(host, "ovn-remote"), unit->certificate, Database::southbound);
+  return unit && reaches(host, external_id(host, "ovn-remote"), *unit, Database::southbound);
 }
 
 void FakeNetwork::chassis_exits(FakeHost& host) {

@@ -49,7 +49,7 @@ class FakeNetwork {
   Fact relay_status(const FakeHost& host) const;
   bool provider_has_database(const FakeHost& host) const;
   /// The client of `host` reaches a connected member of the database by one of these "ssl:…" remotes.
-  bool reaches(const FakeHost& host, const std::string& remotes, const std::string& client_certificate,
+  bool reaches(const FakeHost& host, const std::string& remotes, const FakeUnit& client,
                Database database) const;
 
   /// Two hosts hold one iface-id at once, without a `requested-chassis`: who it was, or "".

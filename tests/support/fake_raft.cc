@@ -24,13 +24,16 @@ FakeDatabaseFile new_file(const std::string& address, Random& random) {
 
 }  // namespace
 
-bool tls_works(const FakeHost& server, const std::string& server_certificate, const FakeHost& client,
-               const std::string& client_certificate) {
-  const std::string of_server = issuer_of(server_certificate);
-  const std::string of_client = issuer_of(client_certificate);
-  return !of_server.empty() && !of_client.empty() &&
-         client.content(resources::kTrustPath).contains(of_server) &&
-         server.content(resources::kTrustPath).contains(of_client);
+bool tls_works(const FakeHost& server, const FakeUnit& server_unit, const FakeHost& client,
+               const FakeUnit& client_unit) {
+  // A daemon reloads a CA file that has changed, and keeps its CAs if the file is gone.
+  const auto trusts = [](const FakeHost& host, const FakeUnit& unit, const FakeUnit& peer) {
+    const std::string issuer = issuer_of(peer.certificate);
+    const bool has_file = host.exists(resources::kTrustPath);
+    return !issuer.empty() &&
+           (has_file ? host.content(resources::kTrustPath) : unit.trusted).contains(issuer);
+  };
+  return trusts(client, client_unit, server_unit) && trusts(server, server_unit, client_unit);
 }
 
 Result<transport::Outcome> FakeRaft::create(FakeHost& host, const CreateDatabase& action, Random& random) {
@@ -223,13 +226,13 @@ void FakeRaft::tick() {
 /// A member that is asked lets the new one in if the cluster can commit that.
 void FakeRaft::join_one(FakeHost& host, FakeDatabaseFile& file) {
   if (freeze_joins) return;
-  const std::string& own = host.units[unit_of(database_)].certificate;
+  const FakeUnit& own = host.units[unit_of(database_)];
   for (auto& [id, cluster] : clusters_)
     for (const Member& member : cluster.members) {
       const bool asked = std::ranges::find(file.remotes, member.address) != file.remotes.end();
       if (!asked || !server_runs(member.host) || !has_quorum(cluster)) continue;
       FakeHost& other = hosts_.at(member.host);
-      if (!tls_works(other, other.units[unit_of(database_)].certificate, host, own)) continue;
+      if (!tls_works(other, other.units[unit_of(database_)], host, own)) continue;
       // Any member may lead, so the new one must reach all of them.
       const auto is_blocked = [&](const Member& peer) {
         const auto there = hosts_.find(peer.host);

@@ -103,7 +103,7 @@ class FakeRaft {
 };
 
 /// Both hold certificates of the authority that the other trusts.
-bool tls_works(const FakeHost& server, const std::string& server_certificate, const FakeHost& client,
-               const std::string& client_certificate);
+bool tls_works(const FakeHost& server, const FakeUnit& server_unit, const FakeHost& client,
+               const FakeUnit& client_unit);
 
 }  // namespace kiln::test

@@ -283,8 +283,7 @@ void Oracle::check_row(const HostName& where, const std::string& table, const Uu
       {"SB_Global", {"connections", "external_ids"}},
       {"Open_vSwitch", {"bridges", "external_ids"}},
       {"Bridge", {"ports", "external_ids", "datapath_type", "fail_mode"}},
-      {"Connection", {"external_ids", "inactivity_probe", "target"}},
-      {"Port_Binding", {"chassis"}}};
+      {"Connection", {"external_ids", "inactivity_probe", "target"}}};
   const std::string name = table + ' ' + column(before, "name").as_string().value_or(uuid.text());
   const auto mark = column(before, "external_ids").at(kOwnerKey);
   // An apply publishes the settings of the network provider. The provider's other rows are not included.
@@ -303,6 +302,10 @@ void Oracle::check_row(const HostName& where, const std::string& table, const Uu
   const auto shared = kShared.find(table);
   for (const auto& [cell, value] : *after) {
     if (value == column(before, cell) || ours) continue;
+    // The database drops the weak references to a deleted chassis.
+    if (table == "Port_Binding" && cell.ends_with("chassis") &&
+        std::ranges::includes(column(before, cell).atoms(), value.atoms()))
+      continue;
     if (shared == kShared.end() || !shared->second.contains(cell) || mark)
       report("a row of somebody else is changed: " + where + name + '.' + cell);
   }
