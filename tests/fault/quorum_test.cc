@@ -226,6 +226,17 @@ TEST(Stranger, IsLeftAloneWhileANodeDoesNotAnswer) {
   EXPECT_EQ(lab.cluster.raft(kNb).cluster_of("n1")->members.size(), 4U);
 }
 
+TEST(Stranger, IsLeftAloneWhileTheRosterCannotBeRead) {
+  Lab lab = centrals(2, {"n1", "n2"});
+  lab.desired = deployment(1);
+  stop_unit(lab.cluster.host("n1"), unit_of(kNb));
+  EXPECT_THAT(lab.remaining(), Contains(AllOf(HasSubstr("/sb defer"), HasSubstr("may be a former node"))));
+  EXPECT_THAT(apply_in_rounds(lab), IsEmpty());
+  EXPECT_THAT(run_again(lab), IsEmpty());
+  EXPECT_FALSE(was_sent(lab.cluster, "kick"));
+  EXPECT_TRUE(was_sent(lab.cluster, "n2: leave OVN_Southbound"));
+}
+
 /// Two strangers of five that went away: no majority, and no node to call dead.
 TEST(Stranger, ThatIsGoneIsForgottenByARecovery) {
   Lab lab = centrals(2, {"n1", "n2"});
@@ -304,6 +315,18 @@ TEST(Member, IsStartedWithoutWaitingForAMajorityThatNeedsAStoppedLeavingMember) 
   const auto leave = std::ranges::find(plan.changes, ResourceId{"database", "n2/nb"}, &Change::id);
   ASSERT_NE(leave, plan.changes.end());
   EXPECT_EQ(leave->verb, Verb::defer);
+}
+
+/// The simulation takes one step at a time, like `--parallelism 1`.
+TEST(Member, WaitsForTheQuorumOnlyAfterAllStoppedMembersHaveStarted) {
+  for (const std::vector<std::string>& names : {std::vector<std::string>{"n1", "n2"}, {"n1", "n2", "n3"}}) {
+    Lab lab = centrals(3, names);
+    for (const std::string& node : names) stop_unit(lab.cluster.host(node), "ovn-central.service");
+    const Plan plan = lab.plan().plan;
+    EXPECT_THAT(lab.recheck(plan).stale, IsEmpty());
+    EXPECT_THAT(steps_with(lab.execute(plan), StepStatus::failed), IsEmpty());
+    EXPECT_THAT(run_again(lab), IsEmpty());
+  }
 }
 
 TEST(WithoutAQuorum, OfTheSouthboundNoWorkloadWaitsForItsPort) {

@@ -27,6 +27,7 @@ namespace {
 
 constexpr const char* kLeaveStep = "leave";
 constexpr const char* kKeysStep = "keys";
+constexpr const char* kConnectStep = "connect";
 constexpr const char* kLeads = "leads";
 constexpr const char* kStatus = "status";
 constexpr const char* kWorks = "works";
@@ -127,7 +128,18 @@ class DatabaseMember : public Resource {
     if (lacks_trust_) needs.push_back({trust_id(host()), "the database server needs the trusted CA"});
     needs.insert(needs.end(), firewalls_.begin(), firewalls_.end());
     // Members that are down are started at once: they may need each other for a majority.
-    if (members_.stopped.contains(host())) return needs;
+    if (members_.stopped.contains(host())) {
+      for (const std::string& other : members_.stopped)
+        for (const std::string& start : {step_name(StepRole::start), std::string(kKeysStep)})
+          if (other != host())
+            needs.push_back({.resource = database_id(other, database_),
+                             .reason = "the stopped members may need each other for a quorum",
+                             .order_only = true,
+                             .step = kConnectStep,
+                             .until = start,
+                             .mutual = true});
+      return needs;
+    }
     const bool member = members_.addresses.contains(host());
     for (const ResourceId& reach : reached_)
       needs.push_back({reach, "the members must be able to reach each other"});
@@ -217,7 +229,7 @@ class DatabaseMember : public Resource {
     configure.actions = daemon_.configure(change);
     add_step(steps, std::move(configure));
     const bool needs_keys = is_plain() && !is_alone() && change.touches(daemon_.arguments_path());
-    if (needs_keys) steps.push_back(keys_step(change));
+    if (needs_keys) add_and_connect(change, keys_step(change), kAgreement, steps);
     // Nobody leaves, or is let go, before all work: the next plan goes on.
     if (is_plain() && !is_alone() && !members_.why_none_may_leave.empty())
       return needs_keys && members_.stopped.contains(host())
@@ -262,15 +274,16 @@ class DatabaseMember : public Resource {
     run.risk = change.verb == Verb::create ? Risk::none : Risk::quorum;
     if (!members_.stopped.contains(host())) run.pool = raft_pool(database_);
     if (change.touches("database") || now == kJoins) add_ways(run);
-    // A run that was killed has started it: who is to leave waits for it.
-    if ((!run.actions.empty() || now == kJoins) && (can_connect_ || !members_.stopped.contains(host())))
-      run.gates.push_back({host(), DatabaseConnected{database_}, Duration{60000}});
     // One that does not run is started whatever the others do.
     const Action restart = UnitAction{daemon_.unit, UnitVerb::restart};
     const bool restarts = std::ranges::find(run.actions, restart) != run.actions.end();
     if (restarts && !members_.why_lost.empty()) return fail(ErrorCode::precondition, members_.why_lost);
     if (restarts) run.guards.push_back(guard(others_than(local_address_, !fails)));
-    add_step(steps, std::move(run));
+    // A run that was killed has started it: who is to leave waits for it.
+    if ((!run.actions.empty() || now == kJoins) && (can_connect_ || !members_.stopped.contains(host())))
+      add_and_connect(change, std::move(run), Duration{60000}, steps);
+    else
+      add_step(steps, std::move(run));
     if (change.touches(kLeads) && leads(facts)) {
       KILN_TRY_ASSIGN(Step hand_over, hand_over_step(change));
       steps.push_back(std::move(hand_over));
@@ -306,6 +319,16 @@ class DatabaseMember : public Resource {
     return members_.addresses.size() < 2 && members_.servers.size() < 2 && members_.left.empty();
   }
 
+  /// Adds a step that starts the server, and the wait for its connection. Of several stopped members, each
+  /// waits in a separate step after all have started, because a run may take only one step at a time.
+  void add_and_connect(const Change& change, Step start, Duration limit, std::vector<Step>& steps) const {
+    Step connect = make_step(change, kConnectStep, "");
+    const bool is_one_of_several = members_.stopped.contains(host()) && members_.stopped.size() > 1;
+    (is_one_of_several ? connect : start).gates.push_back({host(), DatabaseConnected{database_}, limit});
+    add_step(steps, std::move(start));
+    add_step(steps, std::move(connect));
+  }
+
   /// Its address stays what its file says.
   Step keys_step(const Change& change) const {
     Step step = make_step(
@@ -313,7 +336,6 @@ class DatabaseMember : public Resource {
         "restart " + std::string(schema_name(database_)) + " with a key and certificate, still in plaintext");
 
     step.actions.push_back(UnitAction{daemon_.unit, UnitVerb::restart});
-    step.gates.push_back({host(), DatabaseConnected{database_}, kAgreement});
     step.risk = Risk::quorum;
     if (members_.stopped.contains(host())) return step;  // it may need others that are stopped, too
     step.guards.push_back(guard(others_than(members_.addresses.at(host()))));

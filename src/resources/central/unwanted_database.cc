@@ -5,6 +5,7 @@
 #include "resources/central/quorum_needed.h"
 #include "resources/clients/clients.h"
 #include "resources/daemon_status.h"
+#include "resources/nb/roster.h"
 #include "resources/provider/provider.h"
 #include "resources/relay/relay.h"
 #include "resources/resources.h"
@@ -233,9 +234,13 @@ class Stranger : public Resource {
           "kiln did not create this cluster, so it removes only members that are configured nodes; to remove "
           "this one, first add its host to the configuration";
   }
-  std::vector<Probe> probes() const override { return {{host(), RaftLook{database_}}}; }
+  std::vector<Probe> probes() const override {
+    return {{host(), RaftLook{database_}}, {kCluster, roster_look()}};
+  }
   std::optional<State> wanted() const override { return std::nullopt; }
   Observation observe(const Facts& facts) const override {
+    if (const auto why = facts.unknown(kCluster, roster_look()))
+      return Unknown{address_ + " may be a former node, and the node roster cannot be read: " + *why};
     return observe_listed(facts, host(), database_, address_, ", of no node of the file");
   }
   Steps steps(const Change& change, const Facts&, Random&) const override {
