@@ -49,6 +49,12 @@ setup() { the_file; }
   assert_converged
 }
 
+@test "stopped members regain their quorum in a run that takes one step at a time" {
+  for node in n1 n2 n3; do on "$node" systemctl stop ovn-ovsdb-server-nb ovn-ovsdb-server-sb; done
+  run -0 apply --parallelism 1
+  assert_converged
+}
+
 # small: the databases of n3 are on a disk of 200 MiB; whole: no more.
 small() { on n3 sh -c 'systemctl stop ovn-ovsdb-server-nb ovn-ovsdb-server-sb && mkdir -p /mnt/small && mount -t tmpfs -o size=200m tmpfs /mnt/small &&
   cp -a /var/lib/ovn/. /mnt/small && mount --bind /mnt/small /var/lib/ovn && systemctl start ovn-ovsdb-server-nb ovn-ovsdb-server-sb'; }
