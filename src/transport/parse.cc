@@ -523,11 +523,13 @@ Result<std::vector<LinkSeen>> parse_links(const std::string& json) {
   if (!parsed.is_array())
     return fail(ErrorCode::malformed, "`ip -j addr` did not print a list: " + last_words(json));
   std::vector<LinkSeen> links;
+  std::set<std::string> names;
   try {
     for (const auto& json_link : parsed) {
       if (!json_link.is_object() || json_link.empty()) continue;
       KILN_TRY_ASSIGN(LinkSeen link, link_from(json_link));
-      links.push_back(std::move(link));
+      // A netlink dump can repeat a link while links are added or deleted.
+      if (names.insert(link.name).second) links.push_back(std::move(link));
     }
   } catch (const nlohmann::json::exception& error) {
     return wrong_links(error.what());

@@ -190,6 +190,13 @@ TEST(Links, are_read_with_their_addresses) {
   EXPECT_TRUE(parse_links("[]").value().empty());
 }
 
+TEST(Links, that_a_dump_repeats_count_once) {
+  const auto links = parse_links(R"([{"ifname":"a","mtu":1500},{"ifname":"b"},{"ifname":"a","mtu":9000}])");
+  ASSERT_TRUE(links) << links.error().text();
+  ASSERT_EQ(links->size(), 2U);
+  EXPECT_EQ(links->front().mtu, 1500);
+}
+
 TEST(Links, are_malformed_when_cut_or_of_another_form) {
   for (std::size_t at = 0; at < kLinks.size(); ++at)
     ASSERT_EQ(parse_links(kLinks.substr(0, at)).error().code(), ErrorCode::malformed) << at;

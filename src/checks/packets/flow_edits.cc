@@ -15,7 +15,7 @@ std::string_view value_in_flow(std::string_view flow, std::string_view key) {
   const std::size_t at = flow.find(key);
   if (at == std::string_view::npos) return "";
   flow.remove_prefix(at + key.size());
-  return flow.substr(0, flow.find_first_of(", "));
+  return flow.substr(0, flow.find_first_of(", \n"));
 }
 
 }  // namespace
