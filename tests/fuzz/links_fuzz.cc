@@ -20,11 +20,15 @@ nlohmann::json printed(const LinkSeen& link) {
   }
   nlohmann::json flags = nlohmann::json::array();
   if (link.up) flags.push_back("UP");
-  return {{"ifname", link.name},
-          {"address", link.mac},
-          {"mtu", link.mtu},
-          {"flags", std::move(flags)},
-          {"addr_info", std::move(addresses)}};
+  if (!link.carrier) flags.push_back("NO-CARRIER");
+  if (link.promiscuous) flags.push_back("PROMISC");
+  nlohmann::json info = nlohmann::json::object();
+  if (link.kind == LinkKind::vlan)
+    info = {{"info_kind", "vlan"}, {"info_data", {{"protocol", "802.1Q"}, {"id", link.vlan}}}};
+  return {{"ifname", link.name},       {"master", link.master},
+          {"link", link.lower},        {"linkinfo", std::move(info)},
+          {"address", link.mac},       {"mtu", link.mtu},
+          {"flags", std::move(flags)}, {"addr_info", std::move(addresses)}};
 }
 
 void check_round_trip(const std::vector<LinkSeen>& links) {

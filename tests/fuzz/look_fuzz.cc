@@ -98,7 +98,8 @@ void check_sections(const std::string& input) {
   const std::string output = framed(input);
   const Facts whole = read(output);
   check_answers(whole);
-  if (output.empty()) return;
+  // A host's files cannot hold the nonce, which is random. With it, the input could forge a second section.
+  if (output.empty() || input.contains(kNonce)) return;
   const std::size_t at = input.size() * 7919 % output.size();  // somewhere else for another input
   check_cut(output, whole, at);
   check_cut(output, whole, output.find('\n', at));  // the line is there but for its end

@@ -56,8 +56,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     return 0;
   }
   KILN_ASSERT(kiln::planfile::looks_like_saved_plan(text));
-  const auto again = kiln::planfile::read_saved_plan(kiln::planfile::saved_plan_text(*saved));
-  KILN_ASSERT(again && *again == *saved);
+  auto again = kiln::planfile::read_saved_plan(kiln::planfile::saved_plan_text(*saved));
+  KILN_ASSERT(again && again->earlier_format.empty());  // kiln writes only the current format
+  again->earlier_format = saved->earlier_format;
+  KILN_ASSERT(*again == *saved);
   check_order(saved->plan);
   check_show(*saved, 1 + size % 120);
   return 0;
