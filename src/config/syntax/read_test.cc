@@ -126,6 +126,13 @@ TEST(Read, knows_quotes_before_the_end_of_a_string) {
   EXPECT_EQ(root.find("b")->value.items.front().text, " ''");
 }
 
+TEST(Read, handles_any_character_where_the_parser_looks_for_spaces) {
+  for (const std::string letter : {"\u00e9", "\u1681", "\u2010", "\u3001", "\ufefe"}) {
+    EXPECT_EQ(read_well("a = \"\"\"\\\n  \u00a0\u2003" + letter + "\"\"\"\n").find("a")->value.text, letter);
+    EXPECT_EQ(slug_of("a = 0\"" + letter + "\"\n"), "toml-syntax");
+  }
+}
+
 TEST(Read, refuses_a_file_that_is_too_large) {
   EXPECT_EQ(slug_of(std::string(kLargestFile + 1, '\n')), "file-too-large");
 }
