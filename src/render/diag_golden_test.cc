@@ -35,7 +35,11 @@ std::string content_of(const fs::path& path) {
   return {std::istreambuf_iterator<char>(file), {}};
 }
 
-class DiagGolden : public testing::TestWithParam<std::string> {};
+class DiagGolden : public testing::TestWithParam<std::string> {
+  void TearDown() override { fs::current_path(first_directory_); }
+
+  fs::path first_directory_ = fs::current_path();
+};
 
 TEST_P(DiagGolden, says_what_is_expected) {
   fs::current_path(kCases / GetParam());

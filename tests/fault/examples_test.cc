@@ -24,6 +24,8 @@ using ::testing::IsEmpty;
 class Example : public ::testing::TestWithParam<const char*> {
  protected:
   void SetUp() override { std::filesystem::current_path(source_directory()); }
+  /// Later tests of the same process write below the working directory.
+  void TearDown() override { std::filesystem::current_path(first_directory_); }
 
   static RunInput load() {
     SystemFileIo files;
@@ -34,6 +36,9 @@ class Example : public ::testing::TestWithParam<const char*> {
     std::erase_if(loaded.desired->checks, [](const CheckSpec& check) { return !check.is_ping(); });
     return RunInput(*loaded.desired);
   }
+
+ private:
+  std::filesystem::path first_directory_ = std::filesystem::current_path();
 };
 
 TEST_P(Example, is_planned_as_the_golden_says) {
