@@ -49,9 +49,11 @@ setup() { the_file; }
   assert_converged
 }
 
-@test "stopped members regain their quorum in a run that takes one step at a time" {
+@test "stopped members regain their quorum in a run that takes one step at a time, and no packet is lost" {
+  ping_begins n1 vm1 172.16.255.22
   for node in n1 n2 n3; do on "$node" systemctl stop ovn-ovsdb-server-nb ovn-ovsdb-server-sb; done
   run -0 apply --parallelism 1
+  ping_ends n1
   assert_converged
 }
 

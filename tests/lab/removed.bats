@@ -179,6 +179,25 @@ print(said.decode(errors="replace"))' "$1" "$KILN" "$file"
   assert_converged
 }
 
+@test "a central that is deleted while the northbound is down leaves the southbound in order, and no packet is lost" {
+  ping_begins n1 vm1 172.16.255.22
+  delete n3
+  for node in n1 n2; do on "$node" systemctl stop ovn-ovsdb-server-nb; done
+  run -0 kiln plan "$file"
+  shows "may be a former node, and the node roster cannot be read"
+  run -0 apply --parallelism 1
+  shows "n3 did leave OVN_Southbound"
+  [[ $output != *kick* ]]
+  ping_ends n1
+  [ "$(members nb)" = 2 ]
+  [ "$(members sb)" = 2 ]
+  clean n3
+  assert_converged
+  cp base.toml "$file"
+  run -0 apply
+  [ "$(members sb)" = 3 ]
+}
+
 # The files on n3 that contain an address, a name or the CA of the deployment.
 traces() {
   on n3 grep -rlsF --exclude-dir=journal --exclude=hosts -e "$(address n1):" -e "$(address n1 | sed 's/11$/139/')" -e lab:bridge -e 'for lab:' -e ls1-vm1 \
