@@ -42,8 +42,9 @@ bool is_gateway_port(const Model& model, const Row& port) {
 
 const Row* bound_peer_of(const Model& model, const Row& port) {
   const Row* const peer = model.named(*port.kind, port.text("peer"));
-  const auto is_bound = [](const Row& end) { return !end.parent->option("chassis").empty(); };
-  return peer != nullptr && !is_bound(port) && is_bound(*peer) ? peer->parent : nullptr;
+  if (peer == nullptr) return nullptr;
+  const std::string& node = peer->parent->option("chassis");
+  return node.empty() || node == port.parent->option("chassis") ? nullptr : peer->parent;
 }
 
 std::vector<Gateway> gateways_of(const Model& model, const Row& router) {

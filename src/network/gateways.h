@@ -42,7 +42,7 @@ struct Gateway {
 };
 
 std::vector<Gateway> gateways_of(const Model& model, const Row& router);
-/// The router with `options.chassis` that this port of a distributed router peers with, or null.
+/// The peer's router if its `options.chassis` names a node that this port's router is not bound to, or null.
 const Row* bound_peer_of(const Model& model, const Row& port);
 /// The members of an HA chassis group, or the `gateway_chassis` of a router port, the preferred one first.
 std::vector<Candidate> members_of(const Model& model, const Row& holder);

@@ -275,6 +275,20 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   [[ $output != *undecided* ]]
 }
 
+@test "a peering of two bound routers is undecided either way, unless both are on one node" {
+  add 'routers.east = { peers = ["west"], options.chassis = "n1" }' 'routers.west.options.chassis = "n2"' \
+    'switches.e = { subnet = "10.0.3.0/24", router = "east", ports.e1.options.requested-chassis = "n1" }' \
+    'switches.w = { subnet = "10.0.4.0/24", router = "west", ports.w1.options.requested-chassis = "n2" }' \
+    'checks = [{ from = "e/e1", to = "w/w1", icmp = true }, { from = "e/e1", to = "w/w1", icmp = true, expect = "deny" }]'
+  run -1 kiln test --ovn 25.03 --json-into result.json # this release forwards in the sandbox, but not on nodes
+  shows "router ?east? peers directly with router ?west?"
+  [ "$(jq -c '[.checks[].result]' result.json)" = '["undecided","undecided"]' ]
+  sed -i 's/^routers.west.options.chassis = .*/routers.west.options.chassis = "n1"/' "$file"
+  run -1 kiln test --ovn 25.03 --json-into result.json
+  [[ $output != *"peers directly"* ]]
+  [ "$(jq -c '[.checks[].result]' result.json)" = '["passed","failed"]' ]
+}
+
 @test "a comparison does not call a connection closed that stays open between nodes" {
   commit
   drop_by_group 'inport == @one && tcp.dst == 22'

@@ -18,12 +18,19 @@ auto summary_of(const Outcome& outcome) {
   return std::tuple(outcome.verdict, outcome.reached >= Reached::target, outcome.proviso);
 }
 
+/// Only a placement on one node shows that a connection through such a peering works somewhere.
 void doubt_bound_peer(const Placements::Entry& entry, Outcome& outcome) {
   const auto has_other_node = [](const Layout& layout) { return layout.nodes.size() > 1; };
   if (!entry.first.has_bound_peer || std::ranges::none_of(entry.second, has_other_node)) return;
-  if (outcome.verdict == Verdict::allow) outcome.proviso = &kBoundPeer;
-  if (outcome.verdict == Verdict::unknown)
+  if (outcome.verdict == Verdict::unknown) {
     outcome.reason = fmt::format("{} ({})", kBoundPeer.reason, outcome.reason);
+  } else if (outcome.verdict != Verdict::deny && std::ranges::all_of(entry.second, has_other_node)) {
+    outcome.verdict = Verdict::unknown;
+    outcome.reason = kBoundPeer.reason;
+    outcome.working.reset();
+  } else if (outcome.verdict == Verdict::allow) {
+    outcome.proviso = &kBoundPeer;
+  }
 }
 
 std::vector<std::string> labels_of(const std::vector<End>& ends) {
