@@ -30,6 +30,7 @@ def places_of_failure(configuration, check, result):
             unnamed = dict(zip(sorted({node for node in named if node and node not in NODES}), free + list(NODES), strict=False))
             source, target = (unnamed.get(node, node) for node in named)
             places = {name: source if name == probe["from"] else target or source for name in ports(configuration)}
-            if placement["verdict"] != check["expect"] and any(named) and with_fixed_nodes(places, configuration) not in found:
+            is_false = placement["verdict"] not in (check["expect"], "unknown")
+            if is_false and any(named) and with_fixed_nodes(places, configuration) not in found:
                 found.append(with_fixed_nodes(places, configuration))
     return found[:3]

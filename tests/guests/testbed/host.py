@@ -61,7 +61,18 @@ class Host:
         return self.name
 
     def run(self, *command, **options):
-        return run(*self.enter, *command, **options)
+        try:
+            return run(*self.enter, *command, **options)
+        except AssertionError as error:
+            error.add_note(self.last_log_lines())
+            raise
+
+    def last_log_lines(self):
+        """A command often fails because a daemon has crashed or hangs, and the logs end with the testbed."""
+        ended = [f"exited with {daemon.returncode}: {daemon.args[len(self.enter)]}" for daemon in self.daemons if daemon.poll()]
+        logs = [f"{self}, {log.name}: {line}" for log in self.directory.glob("*.log")
+                for line in log.read_text(errors="replace").splitlines()[-5:]]
+        return "\n".join(ended + logs)
 
     def start(self, *command, log=None, **options):
         """Starts a daemon, which must stay in the foreground, and returns its Popen. It ends with the host."""
