@@ -111,6 +111,13 @@ verdict_is() {
 }
 
 # bats test_tags=each-release
+@test "only a ping accepts a reply from another address" {
+  add 'switches.up.physnet = "public"' 'routers.r.floating-ips."203.0.113.20" = "10.0.2.11"' \
+    'routers.r.ports.up = { switch = "up", networks = ["203.0.113.2/24"], gateway-chassis.n1 = { chassis-name = "n1", priority = 1 } }'
+  verdict_is allow a/a1 203.0.113.20 'icmp = true'
+  verdict_is deny a/a1 203.0.113.20 'udp = 5000'
+}
+
 @test "each of two equal routes is tried" {
   add 'switches.c = { subnet = "10.0.3.0/24", router = "q", ports.c1 = {} }' \
     'routers.r.ports = { x = { networks = ["10.9.1.1/30"], peer = "q-x" }, y = { networks = ["10.9.2.1/30"], peer = "q-y" } }' \

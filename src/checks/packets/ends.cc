@@ -159,8 +159,10 @@ void Hosts::on_server_packet(const std::string& interface, const Port* port, con
   const bool may_be_from_ovn =
       probe.exchange != Exchange::connection || (probe.to.port.empty() && !probe.via);
   if (attempt.receiver.empty() && !may_be_from_ovn) return;
+  // ping recognises a reply by its identifier, whichever address it comes from.
+  const bool is_from_other = frame.source != request.destination && frame.protocol != Protocol::icmp;
   if (probe.is_unicast() &&
-      (frame.source != request.destination || frame.destination != request.source ||
+      (is_from_other || frame.destination != request.source ||
        frame.source_port != request.destination_port || frame.destination_port != request.source_port)) {
     // After the handshake, the connection has got further than that.
     if (frame.kind == FrameKind::reply) attempt.reached = Reached::wrong_address;
