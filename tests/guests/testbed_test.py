@@ -81,6 +81,20 @@ class Verdicts(unittest.TestCase):
         connections = [each for port in range(1000, 1050) for each in every_protocol(self.b1, self.a2, port)]
         self.assertEqual(self.bed.failures(connections), [])
 
+    def test_clients_never_share_a_source_port_by_chance(self):
+        clients = self.bed.clients([Connection(self.a1, self.a2.ip4, "udp", 80, source_address=self.a1.ip4)] * 600)
+        ports = {client.socket.getsockname()[1] for client in clients}
+        for client in clients:
+            client.socket.close()
+        self.assertEqual(len(ports), 600)
+
+    def test_a_client_that_waits_for_its_turn_takes_no_datagram_from_a_server(self):
+        request = Connection(self.a1, self.a2.ip4, "udp", 80)
+        others = [Connection(self.a1, self.a2.ip4, "icmp")] * 50
+        waiting = Connection(self.a2, self.b1.ip4, "udp", 80, source_address=self.a2.ip4, source_port=80)
+        self.assertEqual(self.bed.failures([request]), [])
+        self.assertIsNone(self.bed.attempt([request, *others, waiting], timeout=0.5)[0].error)
+
     def test_a_guest_follows_a_renamed_port_only_when_it_is_reattached(self):
         streams = self.bed.hold([Connection(self.b1, self.a1.ip4, "tcp", 80)])
         self.addCleanup(self.bed.reattach, self.b1, "b-b1")

@@ -72,14 +72,25 @@ class Client:
         kind = {"tcp": (socket.SOCK_STREAM,), "udp": (socket.SOCK_DGRAM,), "icmp": (socket.SOCK_DGRAM, icmp)}
         self.socket = connection.source.socket(family, *kind[connection.protocol])
         self.socket.setblocking(False)
-        self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        if connection.source_port:  # with these options, Linux would also give one free port to several clients
+            self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEPORT, 1)
         if "fe80:" in connection.address + (connection.source_address or ""):
             self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, b"eth0")
         if connection.source_address or connection.source_port:
             self.socket.setsockopt(socket.IPPROTO_IP, socket.IP_TRANSPARENT, 1)
-            self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEPORT, 1)
             scope = (0, self.socket.getsockopt(socket.SOL_SOCKET, SO_BINDTOIFINDEX)) if family == socket.AF_INET6 else ()
             self.socket.bind((connection.source_address or "", connection.source_port, *scope))
+        if connection.source_port and connection.protocol == "udp":
+            self.connect_or_close()
+
+    def connect_or_close(self):
+        """Until it is connected, a socket on a server's port takes the server's datagrams."""
+        try:
+            self.socket.connect((self.connection.address, self.connection.port))
+        except OSError as error:
+            self.error = os.strerror(error.errno)
+            self.socket.close()
 
     async def attempt(self, timeout, mtu, size):
         size = size or self.connection.size
