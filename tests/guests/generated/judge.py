@@ -15,6 +15,8 @@ from .places import places_of_failure, some_placements
 from .shrink import shrink
 from .truth import World
 
+MOST_CRASHES = 3  # on one network
+
 
 @dataclasses.dataclass
 class Tally:
@@ -26,6 +28,10 @@ class Tally:
     unjudged: int = 0  # the guests could not follow the path: their userspace datapath, or their routes, did not let them
     false_passes: list = dataclasses.field(default_factory=list)
     false_failures: list = dataclasses.field(default_factory=list)
+
+    def add(self, other):
+        for name, value in vars(other).items():
+            setattr(self, name, getattr(self, name) + value)
 
     def share_without_verdict(self):
         return (self.undecided + len(self.false_failures)) / max(self.checks, 1)
@@ -134,23 +140,46 @@ def smallest(world, configuration, kind, check, seed):
     return shrink(configuration, shows_fault)
 
 
+def judge_seed(world, seed, directory, shrinks, claims):
+    """Writes the configuration of each mismatch into `directory`, and returns the Tally of this network."""
+    release, connections = world.bed.release, world.connections
+    configuration, tally = generate(seed, release), Tally(networks=1)
+    checks = [check for check in both_ways(make_claims(configuration, seed, claims)) if check["from"] != "*" or check["expect"] == "deny"]
+    print(f"network {seed} on {release}", flush=True)
+    for kind, check in compare(world, configuration, checks, tally, seed):
+        file = directory / f"mismatch-{release}-{seed}-{checks.index(check)}.toml"
+        small = smallest(world, configuration, kind, check, seed) if shrinks else configuration
+        directory.mkdir(parents=True, exist_ok=True)
+        file.write_text(f"# {kind}\n" + tomli_w.dumps(as_written(small) | {"checks": [check]}))
+        (tally.false_passes if kind == "false pass" else tally.false_failures).append(str(file))
+    tally.connections = world.connections - connections
+    return tally
+
+
+def judge_until_crash(world, due, tallies, *options):
+    """Judges and removes the seeds in `due`. Nothing that was measured on a network counts if a switch has crashed meanwhile."""
+    def has_crashed():
+        return any(chassis.has_crashed_in_conntrack() for chassis in world.bed.chassis.values())
+
+    while due:
+        try:
+            tally = judge_seed(world, due[0], *options)
+        except AssertionError:
+            if not has_crashed():
+                raise
+        if has_crashed():
+            return
+        (tallies.shorthands if has_only_shorthands(due.pop(0)) else tallies.others).add(tally)
+
+
 def judge_seeds(seeds, release, directory, shrinks=False, claims=10):
-    """Writes the configuration of each mismatch into `directory`."""
-    tallies = Tallies()
-    with Testbed({"cluster": {"name": "generated"}}, release=release, chassis=NODES, physnets=["public"]) as bed:
-        world = World(bed)
-        for seed in seeds:
-            configuration, tally = generate(seed, release), tallies.shorthands if has_only_shorthands(seed) else tallies.others
-            connections = world.connections
-            checks = [check for check in both_ways(make_claims(configuration, seed, claims))
-                      if check["from"] != "*" or check["expect"] == "deny"]
-            print(f"network {seed} on {release}", flush=True)
-            for kind, check in compare(world, configuration, checks, tally, seed):
-                file = directory / f"mismatch-{release}-{seed}-{checks.index(check)}.toml"
-                small = smallest(world, configuration, kind, check, seed) if shrinks else configuration
-                directory.mkdir(parents=True, exist_ok=True)
-                file.write_text(f"# {kind}\n" + tomli_w.dumps(as_written(small) | {"checks": [check]}))
-                (tally.false_passes if kind == "false pass" else tally.false_failures).append(str(file))
-            tally.networks += 1
-            tally.connections += world.connections - connections
+    tallies, due, crashed = Tallies(), list(seeds), []
+    while due:
+        with Testbed({"cluster": {"name": "generated"}}, release=release, chassis=NODES, physnets=["public"]) as bed:
+            judge_until_crash(World(bed), due, tallies, directory, shrinks, claims)
+        if due:
+            crashed.append(due[0])
+            print(f"the guests' ovs-vswitchd crashed on network {due[0]}, so that network does not count yet", flush=True)
+            if crashed.count(due[0]) == MOST_CRASHES:
+                raise AssertionError(f"network {due[0]} cannot be judged on {release}")
     return tallies

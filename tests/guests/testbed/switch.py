@@ -33,6 +33,10 @@ class Switch(Host):
     def vsctl(self, *arguments):
         return self.run("ovs-vsctl", "--timeout=60", *arguments).stdout
 
+    def has_crashed_in_conntrack(self):
+        """The userspace datapath of Open vSwitch 3.1.0 sometimes fails an assertion about connections with NAT."""
+        return "conn->conn_type == CT_CONN_TYPE_DEFAULT failed" in (self.directory / "ovs-vswitchd.log").read_text(errors="replace")
+
     def add_bridge(self, bridge, *settings):
         self.vsctl("add-br", bridge, "--", "set", "Bridge", bridge, f"datapath_type={DATAPATH}", *settings)
 
