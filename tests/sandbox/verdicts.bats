@@ -118,6 +118,7 @@ verdict_is() {
   verdict_is deny a/a1 203.0.113.20 'udp = 5000'
 }
 
+# bats test_tags=each-release
 @test "each of two equal routes is tried" {
   add 'switches.c = { subnet = "10.0.3.0/24", router = "q", ports.c1 = {} }' \
     'routers.r.ports = { x = { networks = ["10.9.1.1/30"], peer = "q-x" }, y = { networks = ["10.9.2.1/30"], peer = "q-y" } }' \
