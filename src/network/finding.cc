@@ -8,7 +8,7 @@ namespace kiln::network {
 
 RowFinding& RowFinding::note(std::string text, const Row& at, const std::string& at_key) {
   other = &at;
-  if (const Span place = at.place(at_key); place.known()) notes.push_back({std::move(text), place});
+  if (const Span span = at.place(at_key); span.known()) notes.push_back({std::move(text), span});
   return *this;
 }
 
