@@ -5,9 +5,9 @@ kiln_layer(checks RANK 9
     packets/ends.cc packets/examiner.cc packets/flow_edits.cc packets/host_setup.cc packets/hosts.cc
     packets/monitors.cc packets/one_sided.cc packets/openflow.cc packets/prober.cc packets/rounds.cc
     packets/setup_messages.cc packets/traced_packet.cc packets/wire.cc
-    paths/dns_responder.cc paths/explain.cc paths/failover.cc paths/first_hop.cc paths/forwarding.cc
-    paths/gateways.cc paths/matcher.cc paths/network.cc paths/passages.cc paths/resolution.cc paths/rules.cc
-    paths/uncertain_replies.cc paths/walk.cc
+    paths/contested_backends.cc paths/dns_responder.cc paths/explain.cc paths/failover.cc paths/first_hop.cc
+    paths/forwarding.cc paths/gateways.cc paths/matcher.cc paths/network.cc paths/passages.cc
+    paths/resolution.cc paths/rules.cc paths/uncertain_replies.cc paths/walk.cc
     placement/anywhere.cc placement/everywhere.cc placement/placements.cc placement/seating_plan.cc
     probes/check_plan.cc probes/classes.cc probes/closed_pairs.cc probes/columns.cc probes/cover.cc probes/endpoints.cc
     probes/expand.cc probes/host.cc probes/outside_hosts.cc probes/overlaps.cc probes/port_ranges.cc

@@ -81,6 +81,26 @@ policy() { add "routers.r.policies.p = { priority = 100, match = '$1', action = 
   run -0 kiln test
 }
 
+@test "a backend of load balancers with and without skip_snat is undecided, but only through the gateway port" {
+  results() { kiln test --json 2> /dev/null | jq -r '[.checks[].result] | join(" ")'; }
+  add 'routers.r.load-balancers = ["plain", "skips"]' 'load-balancers.skips.options.skip_snat = "true"' \
+    'load-balancers.plain.vips = { "203.0.113.80:443" = "10.0.2.11:443", "203.0.113.80:22" = "10.0.2.11:22" }' \
+    'checks = [{ from = "198.51.100.7", to = "203.0.113.80", tcp = 443 },' \
+    '  { from = "198.51.100.7", to = "203.0.113.81", tcp = 443, expect = "deny" },' \
+    '  { from = "198.51.100.7", to = "203.0.113.80", tcp = 22 }, { from = "a/a1", to = "b/b1", tcp = 443 }]'
+  cp "$file" plain
+  add 'load-balancers.skips.vips."203.0.113.81:443" = "10.0.2.11:443"'
+  [ "$(results)" = "undecided undecided passed passed" ]
+  run -1 kiln test
+  shows "with ?skip_snat?, replies of*share the backend 10.0.2.11:443, but only the first has ?skip_snat?"
+  cp plain "$file"
+  add 'load-balancers.skips.vips."203.0.113.81" = "10.0.2.11"'
+  [ "$(results)" = "undecided undecided undecided passed" ]
+  cp plain "$file"
+  add 'load-balancers.skips.vips."203.0.113.81:443" = "10.0.2.11:8443"'
+  [ "$(results)" = "passed passed passed passed" ]
+}
+
 # bats test_tags=each-release
 @test "a security group admits the source of a hairpin only from its own ports" {
   add "$forward" 'switches.b.ports.b1.security-groups = "web"' 'security-groups.web.ingress = [{ from = "@web", tcp = 443 }]'

@@ -91,7 +91,8 @@ std::vector<Setting> settings_of(const std::string& table, const ovsdb::Row& row
   return settings;
 }
 
-UnsupportedSettings::UnsupportedSettings(const Forwarding& forwarding) : forwarding_(forwarding) {
+UnsupportedSettings::UnsupportedSettings(const Forwarding& forwarding)
+    : forwarding_(forwarding), contested_(forwarding.network()) {
   const Network& network = forwarding.network();
   for (const auto& [uuid, row] : network.table("NB_Global")) global_ = in_row("NB_Global", uuid);
   for (const auto& [uuid, rule] : forwarding.rules().all()) {
@@ -197,13 +198,15 @@ bool UnsupportedSettings::may_be_on(const Course& course, const Probe& probe) co
   const auto is_passed = [&](const Rule* rule) {
     return std::ranges::any_of(course.datapaths, [&](const Uuid& uuid) { return rule->is_on(uuid); });
   };
-  return !in_rows(course, probe).empty() || std::ranges::any_of(course.rows, has_port_range) ||
+  return !in_rows(course, probe).empty() || contested_.may_be_on(course) ||
+         std::ranges::any_of(course.rows, has_port_range) ||
          std::ranges::any_of(rules_, is_passed, &std::pair<const Rule*, std::string>::first) ||
          std::ranges::any_of(on_marks_, is_passed);
 }
 
 std::string UnsupportedSettings::on(const Course& course, const Probe& probe) const {
   if (std::string text = in_rows(course, probe); !text.empty()) return text;
+  if (std::string text = contested_.on(course, probe); !text.empty()) return text;
   const Network& network = forwarding_.network();
   std::set<Uuid> passed;
   for (const network::Row* row : course.rows) {

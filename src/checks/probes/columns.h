@@ -6,6 +6,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "checks/paths/contested_backends.h"
 #include "checks/paths/forwarding.h"
 #include "ovsdb/value.h"
 
@@ -44,6 +45,7 @@ class UnsupportedSettings {
   std::string behind_port_range(const network::Row& nat, const Probe& probe) const;
 
   const Forwarding& forwarding_;
+  ContestedBackends contested_;
   std::string global_;
   std::vector<std::pair<const Rule*, std::string>> rules_;
   std::vector<const Rule*> marking_;       ///< those that set `pkt.mark`

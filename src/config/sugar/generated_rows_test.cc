@@ -177,6 +177,14 @@ TEST(RouterDefaults, forced_snat_needs_a_router_on_one_chassis) {
   EXPECT_THAT(slugs_of("routers.r.options = { chassis = 'g', lb_force_snat_ip = 'router_ip' }"), IsEmpty());
 }
 
+TEST(RouterDefaults, skipped_snat_needs_a_router_on_one_chassis) {
+  const std::string balancer =
+      "load-balancers.l = { router = 'r', vips = { '203.0.113.80:80' = '10.0.1.9:80' }, options.skip_snat = "
+      "'true' }\n";
+  EXPECT_THAT(slugs_of(with_uplink(balancer)), ElementsAre("ignored-setting"));
+  EXPECT_THAT(slugs_of(balancer + "routers.r.options.chassis = 'g'"), IsEmpty());
+}
+
 TEST(SecurityExceptions, dns_follows_a_resolver_behind_a_vip) {
   const std::string lines = with_uplink(
       "switches.a.dns-servers = '10.0.9.53'\nswitches.a.ports.p.security-groups = 'g'\n"

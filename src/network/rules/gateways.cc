@@ -98,6 +98,19 @@ void check_forced_snat(Report& report, const Row& router) {
           .advise("remove it, or use a router with options.chassis and no `uplink`");
 }
 
+/// At a gateway port, `skip_snat` also skips the reverse DNAT (`lr_out_undnat` in ovn-northd).
+void check_skipped_snat(Report& report, const Row& router) {
+  for (const Row* balancer : report.model.load_balancers_of(router))
+    if (balancer->option("skip_snat") == "true")
+      report
+          .warning(
+              "ignored-setting", *balancer, "options.skip_snat",
+              fmt::format("with `skip_snat`, replies of load balancer `{}` leave the gateway port of router "
+                          "`{}` with the backend's address, so clients ignore them",
+                          balancer->label(), router.label()))
+          .advise("remove it, or use a router with options.chassis and no `uplink`");
+}
+
 /// With several gateway ports, OVN picks the one whose network contains the external address.
 void check_gateway_choice(Report& report, const Row& router, const std::vector<Gateway>& gateways) {
   std::vector<Prefix> networks;
@@ -124,6 +137,7 @@ void check_gateways(Report& report) {
     check_forced_snat(report, router);
     const std::vector<Gateway> gateways = gateways_of(report.model, router);
     if (gateways.empty()) report_no_gateway(report, router);
+    if (!gateways.empty() && gateways.front().port != nullptr) check_skipped_snat(report, router);
     if (gateways.size() > 1) check_gateway_choice(report, router, gateways);
   }
 }
