@@ -271,8 +271,10 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   run -0 kiln test
   cp plain "$file"
   check a/a1 c/c1 deny
-  run -1 kiln test
+  run -1 kiln test --json-into result.json
   [[ $output != *undecided* ]]
+  allowed='.checks[0].probes[0].placements[] | select(.verdict == "allow")'
+  [ "$(jq -c "$allowed | [.source_node, .target_node]" result.json)" = '["n1","n1"]' ]
 }
 
 @test "a peering of two bound routers is undecided either way, unless both are on one node" {

@@ -30,6 +30,10 @@ void doubt_bound_peer(const Placements::Entry& entry, Outcome& outcome) {
     outcome.working.reset();
   } else if (outcome.verdict == Verdict::allow) {
     outcome.proviso = &kBoundPeer;
+    outcome.placements.clear();
+    for (const Layout& layout : entry.second)
+      outcome.placements.emplace_back(layout.placement).verdict =
+          has_other_node(layout) ? Verdict::unknown : Verdict::allow;
   }
 }
 
