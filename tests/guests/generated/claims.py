@@ -1,4 +1,5 @@
 """Reads the hosts and addresses of a generated configuration, and makes claims about them."""
+import ipaddress
 import json
 import os
 import random
@@ -56,6 +57,12 @@ def private_vips(configuration):
     return [(endpoint(vip)[0], address.split("/")[0]) for balancer in configuration.get("load-balancers", {}).values()
             for uplink in configuration["routers"][balancer["router"]].get("uplink", []) for address in uplink["address"]
             for vip in balancer["vips"] if vip.startswith("[fd" if ":" in address else "10.")]
+
+
+def routed_vlans(configuration):
+    """Returns (physnet, VLAN, subnet) for the physical networks whose gateway is a router of OVN, at the first address."""
+    return [(switch["physnet"], switch["vlan"], ipaddress.ip_network(subnet)) for name, switch in configuration["switches"].items()
+            if "physnet" in switch and router_of(configuration, name) for subnet in switch["subnet"]]
 
 
 def has_multipath(configuration):

@@ -9,7 +9,7 @@ import tomli_w
 from testbed import Testbed
 
 from .by_hand import as_written
-from .claims import InvalidNetwork, both_ways, has_multipath, make_claims, start_test, translations
+from .claims import InvalidNetwork, both_ways, has_multipath, make_claims, routed_vlans, start_test, translations
 from .networks import NODES, generate, has_only_shorthands
 from .places import places_of_failure, some_placements
 from .shrink import shrink
@@ -67,13 +67,17 @@ def with_other_choices(configuration):
 
 
 def is_false_here(world, check, result):
-    """Measures with more patience, and for a check that has failed, with every backend and path."""
+    """Measures with more patience, and for a check that has failed, with every backend, path and physical router."""
     configuration = world.configuration
     (is_true,) = world.truths([check], timeout=2.5, most=40)
     if not is_true or result["passed"]:
         return not is_true
     if world.confirms(check, result):
         return True
+    if check["expect"] == "deny" and routed_vlans(configuration):
+        with world.outside_router_on_vlans():
+            if not world.truths([check], timeout=2.5, most=40)[0] or world.confirms(check, result):
+                return True
     try:
         for version in with_other_choices(configuration):
             world.change(version)

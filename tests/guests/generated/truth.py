@@ -2,6 +2,7 @@
 import ipaddress
 import json
 import socket
+from contextlib import ExitStack, contextmanager, nullcontext
 from typing import NamedTuple
 
 from testbed import Connection
@@ -84,6 +85,28 @@ class World:
     def forget_connections(self):
         for chassis in self.bed.chassis.values():
             chassis.run("ovs-appctl", "dpctl/flush-conntrack")
+
+    # A denial must also hold if the physical networks have more on them than the configuration names.
+
+    @contextmanager
+    def outside_router_on_vlans(self):
+        with ExitStack() as undo:
+            for physnet, vlan, subnet in read.routed_vlans(self.configuration):
+                address = f"{subnet[254]}/{subnet.prefixlen}"
+                self.bed.outside.add_gateway(physnet, vlan, address)
+                undo.callback(self.bed.outside.remove_gateway, address)
+            self.forget_connections()
+            yield
+
+    def source_of(self, probe):
+        """Returns a context manager for the host that sends a probe of kiln."""
+        if probe["from"] in self.bed.guests:
+            return nullcontext(self.bed.guests[probe["from"]])
+        address = probe["from_address"]
+        for physnet, vlan, subnet in read.routed_vlans(self.configuration):
+            if ipaddress.ip_address(address) in subnet:
+                return self.bed.outside.visitor(physnet, vlan, f"{address}/{subnet.prefixlen}", subnet[1])
+        return nullcontext(self.bed.outside.host(address))
 
     # Shared addresses
 
@@ -222,18 +245,23 @@ class World:
                 continue
             if "fe80:" in probe["from_address"] and is_new:
                 continue
-            source = guests.get(probe["from"]) or outside.host(probe["from_address"])
-            via = probe["via"] or {"address": probe["to_address"], "port": probe["port"]}
-            connection = Connection(source, via["address"], probe["protocol"], via["port"], None if is_partial else SIZE,
-                                    probe["from_address"], probe["fields"].get(probe["protocol"] + ".src", 0))
-            attempt = Attempt(connection, guests.get(probe["to"]), probe["port"])
-            for turn in range(2):
-                self.take_turn(turn)
-                outcomes = self.bed.attempt([connection] * (1 if connection.source_port else 20), 2.5)
-                if denies and any(attempt.hits(each) or (is_partial and each.connected and not each) for each in outcomes):
+            with self.source_of(probe) as source:
+                if self.sees_the_same(probe, source, denies, is_partial):
                     return True
-                if not denies and all(each.connected and (each.retransmissions or not each) for each in outcomes):
-                    return True
+        return False
+
+    def sees_the_same(self, probe, source, denies, is_partial):
+        via = probe["via"] or {"address": probe["to_address"], "port": probe["port"]}
+        connection = Connection(source, via["address"], probe["protocol"], via["port"], None if is_partial else SIZE,
+                                probe["from_address"], probe["fields"].get(probe["protocol"] + ".src", 0))
+        attempt = Attempt(connection, self.bed.guests.get(probe["to"]), probe["port"])
+        for turn in range(2):
+            self.take_turn(turn)
+            outcomes = self.bed.attempt([connection] * (1 if connection.source_port else 20), 2.5)
+            if denies and any(attempt.hits(each) or (is_partial and each.connected and not each) for each in outcomes):
+                return True
+            if not denies and all(each.connected and (each.retransmissions or not each) for each in outcomes):
+                return True
         return False
 
     def recirculation_drops(self):

@@ -1,5 +1,6 @@
 """The world beyond OVN: a router, hosts on the physical networks or behind the router, and DNS servers."""
 import ipaddress
+from contextlib import contextmanager
 
 from .host import Host
 from .waiting import wait_for
@@ -38,6 +39,21 @@ class Outside:
             self.fabric.connect_access(self.router, self.interfaces[segment], physnet, vlan)
         self.router.ip(f"address replace {address} dev {self.interfaces[segment]}")
         self.gateways[address] = segment
+
+    def remove_gateway(self, address):
+        address = ipaddress.ip_interface(address)
+        self.router.ip(f"address del {address} dev {self.interfaces[self.gateways.pop(address)]}")
+
+    @contextmanager
+    def visitor(self, physnet, vlan, address, gateway):
+        """A host that is on a physical network for a while. `address` has a prefix length."""
+        host = self.new_host("visitor")
+        try:
+            self.fabric.connect_access(host, "eth0", physnet, vlan)
+            host.ip(f"address add {address} dev eth0", f"route replace default via {gateway}")
+            yield host
+        finally:
+            host.power_off()
 
     def add_route(self, prefix, next_hop, for_hosts_only=False):
         """With `for_hosts_only`, the route is only for packets from the hosts behind the router."""
