@@ -81,7 +81,8 @@ def one_router(dice):
 
 def denials(configuration, dice):
     names = list(ports(configuration))
-    vips = [vip.split(":")[0] for each in configuration.get("load-balancers", {}).values() for vip in each["vips"] if vip.startswith("10.9.")]
+    vips = [vip.split(":")[0] for each in configuration.get("load-balancers", {}).values()
+            for vip in each.get("vips", {}) if vip.startswith("10.9.")]
     services = [{"tcp": "1-65535"}, {"udp": "1-65535"}, {"tcp": "444-5000"}, {"icmp": True}, *({kind: port} for kind, port in SERVICES)]
     ends = [({"from": "*", "to": name}, {"from": name, "to": "*"})[dice.random() < 0.3] for name in dice.choices(names, k=8)]
     to_vips = [{"from": "*", "to": vips, "tcp": 443, "expect": "deny"}] * bool(vips)
