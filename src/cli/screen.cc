@@ -1,5 +1,6 @@
 #include "cli/screen.h"
 
+#include <algorithm>
 #include <istream>
 #include <ostream>
 #include <utility>

@@ -379,8 +379,8 @@ void ChangedPaths::add_rows(const Network& one, const Network& other) {
         continue;
       changed.insert(uuid);
       everything_ =
-          everything_ || std::ranges::none_of(engine::kLogicalTables, [&](const engine::LogicalTable& one) {
-            return one.name == name && one.is_local;
+          everything_ || std::ranges::none_of(engine::kLogicalTables, [&](const engine::LogicalTable& each) {
+            return each.name == name && each.is_local;
           });
     }
   add_rows_naming(one, names_of_changed_ports(one, other), changed);

@@ -1,4 +1,6 @@
 #include "base/address.h"
+#include <algorithm>
+
 #include "base/text.h"
 #include "pki/certificate.h"
 #include "resources/central/client_reset.h"

@@ -1,4 +1,6 @@
 #include "base/text.h"
+#include <algorithm>
+
 #include "resources/context.h"
 #include "resources/daemon.h"
 #include "resources/daemon_status.h"

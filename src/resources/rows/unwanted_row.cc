@@ -11,6 +11,7 @@
 #include "rows/columns.h"
 #include "rows/global_marks.h"
 #include "rows/map_keys.h"
+#include "rows/owner.h"
 
 // A row of ours that the file no longer has. One that lives only in its parent is taken from there; one that
 // stands by itself is deleted after what is in it. Each of those is in the plan, and may be protected, or
