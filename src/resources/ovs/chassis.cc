@@ -1,5 +1,5 @@
-#include "base/address.h"
 #include <algorithm>
+#include "base/address.h"
 
 #include "base/text.h"
 #include "pki/certificate.h"

@@ -1,5 +1,5 @@
-#include "base/text.h"
 #include <algorithm>
+#include "base/text.h"
 
 #include "resources/context.h"
 #include "resources/daemon.h"
