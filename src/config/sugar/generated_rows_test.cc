@@ -182,7 +182,7 @@ TEST(RouterDefaults, skipped_snat_needs_a_router_on_one_chassis) {
       "load-balancers.l = { router = 'r', vips = { '203.0.113.80:80' = '10.0.1.9:80' }, options.skip_snat = "
       "'true' }\n";
   EXPECT_THAT(slugs_of(with_uplink(balancer)), ElementsAre("ignored-setting"));
-  EXPECT_THAT(slugs_of(balancer + "routers.r.options.chassis = 'g'"), IsEmpty());
+  EXPECT_THAT(slugs_of(kSwitch + balancer + "routers.r.options.chassis = 'g'"), IsEmpty());
 }
 
 TEST(SecurityExceptions, dns_follows_a_resolver_behind_a_vip) {
