@@ -1,6 +1,6 @@
 #include <algorithm>
-#include "base/address.h"
 
+#include "base/address.h"
 #include "base/text.h"
 #include "pki/certificate.h"
 #include "resources/central/client_reset.h"

@@ -1,6 +1,6 @@
 #include <algorithm>
-#include "base/text.h"
 
+#include "base/text.h"
 #include "resources/context.h"
 #include "resources/daemon.h"
 #include "resources/daemon_status.h"
