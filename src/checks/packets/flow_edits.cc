@@ -37,8 +37,7 @@ std::string groups_with_own_hash(std::string_view dumped_groups) {
   return groups;
 }
 
-std::string looped_patch_flows(std::string_view dumped_flows, int output_table,
-                               const std::string& loop_interface) {
+std::string looped_patch_flows(std::string_view dumped_flows, int output_table, std::uint32_t loop_port) {
   constexpr std::string_view kActions = " actions=clone(";
   constexpr int kMostTags = 4094;
   std::string flows;
@@ -57,7 +56,7 @@ std::string looped_patch_flows(std::string_view dumped_flows, int output_table,
         "set_field:{3}->vlan_pcp,output:{4})\n"
         "cookie={0},table=0,priority=65000,in_port={4},dl_vlan={5},actions=pop_vlan,set_field:65535->in_port,"
         "{6}\n",
-        kLoopCookie, line.substr(match, actions - match), 0x1000 + tag, kLoopPriority, loop_interface, tag,
+        kLoopCookie, line.substr(match, actions - match), 0x1000 + tag, kLoopPriority, loop_port, tag,
         line.substr(body, line.size() - body - 1), output_table);
   }
   return flows;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -25,8 +26,7 @@ std::string groups_with_own_hash(std::string_view dumped_groups);
 /// count starts again after each tunnel. These flows send a packet out of the loop interface and back in
 /// wherever it crosses from one logical datapath to another, where OVN keeps none of its state.
 /// `dumped_flows` are those of the output table.
-std::string looped_patch_flows(std::string_view dumped_flows, int output_table,
-                               const std::string& loop_interface);
+std::string looped_patch_flows(std::string_view dumped_flows, int output_table, std::uint32_t loop_port);
 
 /// A trace ends where a datagram goes to ovn-controller for a DNS lookup. These flows pass it on as
 /// ovn-controller does if it has no answer. `dumped_flows` are those for UDP over IPv4 from and to port 53.

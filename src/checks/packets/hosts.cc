@@ -25,6 +25,8 @@ using FrameKind = Frame::Kind;
 constexpr int kMostForwardings = 8;
 constexpr int kMostQuestions = 3;
 constexpr std::chrono::microseconds kKnockInterval{50'000};
+/// ovn-controller waits up to 50 ms before it stores what a router has learned from a broadcast.
+constexpr Duration kBindingDelay{60};
 
 /// How far the connection has got while this packet is on its way.
 Reached stage_of(FrameKind kind) {
@@ -103,6 +105,7 @@ Result<> Hosts::take(const std::vector<Claim>& claims) {
   std::erase_if(neighbours_, [&](const auto& entry) { return moved.contains(std::get<Ip>(entry.first)); });
   if (moved.empty()) return {};
   taken_questions_.clear();
+  std::this_thread::sleep_until(last_solicitation_ + kBindingDelay);
   return testbed_.forget_neighbours(moved);
 }
 
@@ -127,6 +130,7 @@ Result<> Hosts::play(const std::vector<Attempt*>& attempts, const AfterPacket& a
   }
   conversations_.clear();
   waiting_.clear();
+  testbed_.wire().start_round();
   router_is_learning_ = false;
   is_stepwise_ = after_packet != nullptr;
   for (Attempt* const attempt : attempts) {
@@ -152,6 +156,7 @@ Result<> Hosts::play(const std::vector<Attempt*>& attempts, const AfterPacket& a
     KILN_TRY(after_packet(packet.frame));
   }
   conversations_.clear();
+  if (std::exchange(has_solicited_, false)) last_solicitation_ = std::chrono::steady_clock::now();
   return {};
 }
 
@@ -196,8 +201,7 @@ Result<> Hosts::await_controller(const Wire::Receive& receive) {
               .destination = {false, 0xc0000202},
               .protocol = Protocol::tcp,
               .destination_port = 1};
-  for (std::size_t chassis = 0; chassis < testbed_.running_chassis().size(); ++chassis)
-    knocks_[++knock_port_] = chassis;
+  for (const std::size_t chassis : testbed_.wire().chassis_of_round()) knocks_[++knock_port_] = chassis;
   for (std::chrono::microseconds pause{50}; !knocks_.empty(); pause = std::min(pause * 2, kKnockInterval)) {
     if (deadline.left() == Duration{0})
       return fail(ErrorCode::timed_out, "the sandbox's ovn-controller does not handle packets");
@@ -320,6 +324,7 @@ void Hosts::transmit(const Packet& packet, Conversation& conversation) {
       attempt.reason += fmt::format("; nothing on switch {} has {}", network_.switches().at(hop.on).label,
                                     hop.neighbour.text());
   }
+  has_solicited_ = true;
   auto& queue = waiting_[neighbour];
   queue.emplace_back(packet, &conversation);
   // A physical router must not announce the packet's source as its own address.

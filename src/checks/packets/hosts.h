@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -116,7 +117,9 @@ class Hosts {
   bool is_stepwise_ = false;
   std::vector<Conversation*> held_;  ///< whose `last` waits for AfterPacket
   bool router_is_learning_ = false;
-  std::set<std::pair<Mac, Ip>> open_questions_;        ///< who has asked for what
+  bool has_solicited_ = false;  ///< a host has asked for a neighbour in this play()
+  std::chrono::steady_clock::time_point last_solicitation_;  ///< the end of the last such play()
+  std::set<std::pair<Mac, Ip>> open_questions_;              ///< who has asked for what
   std::map<std::pair<Mac, Ip>, int> taken_questions_;  ///< how often, since the routers last forgot anything
   std::map<std::string, int> cable_limits_;            ///< the largest IP packet, by interface
   int moves_ = 0;                                      ///< see Testbed::moves()

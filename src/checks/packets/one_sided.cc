@@ -29,8 +29,9 @@ Result<> OneSided::judge(const std::vector<Attempt*>& attempts) const {
   };
   if (std::ranges::none_of(attempts, is_suspect)) return {};
   std::string unanswered;
-  for (const auto& chassis : testbed_.running_chassis()) {
-    KILN_TRY_ASSIGN(const std::string entries, chassis->vswitchd().call("dpctl/dump-conntrack"));
+  for (const std::size_t chassis : testbed_.wire().chassis_of_round()) {
+    KILN_TRY_ASSIGN(const std::string entries,
+                    testbed_.running_chassis()[chassis]->vswitchd().call("dpctl/dump-conntrack"));
     for (const std::string& entry : split(entries, '\n'))
       if (entry.contains("state=SYN_SENT")) unanswered += entry.substr(0, entry.find("reply="));
   }

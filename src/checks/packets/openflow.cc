@@ -15,12 +15,15 @@ enum class MessageType : std::uint8_t {
   error = 1,
   echo_request = 2,
   echo_reply = 3,
+  experimenter = 4,
   packet_out = 13,
   barrier_request = 20,
   barrier_reply = 21,
 };
 constexpr std::size_t kOpenFlowVersion = 4, kMessageHeaderSize = 8, kOutputActionSize = 16;
 constexpr std::uint32_t kNoBuffer = 0xffffffff, kTablePort = 0xfffffff9;
+/// NXT_CT_FLUSH_ZONE, an extension of Open vSwitch.
+constexpr std::uint32_t kNicira = 0x2320, kFlushZone = 29;
 /// OFPFMFC_UNKNOWN. Open vSwitch sends it for a frame that it drops because it needs too many lookups.
 constexpr std::string_view kTranslationError{"\0\5\0\0", 4};
 
@@ -41,6 +44,11 @@ void OpenFlow::add_frame(std::uint32_t in_port, std::string_view frame) {
   output_ += message_of(MessageType::packet_out, to_bytes(kNoBuffer, 4) + to_bytes(in_port, 4) +
                                                      to_bytes(action.size(), 2) + to_bytes(0, 6) + action +
                                                      std::string(frame));
+}
+
+void OpenFlow::add_zone_flush(std::uint16_t zone) {
+  output_ += message_of(MessageType::experimenter,
+                        to_bytes(kNicira, 4) + to_bytes(kFlushZone, 4) + to_bytes(zone, 8));
 }
 
 Result<std::string> OpenFlow::receive(const ovsdb::Deadline& deadline) {
@@ -75,7 +83,7 @@ Result<> OpenFlow::barrier() {
     if (type == MessageType::echo_request)
       KILN_TRY(stream_->write(message_of(MessageType::echo_reply, body), deadline));
     if (type == MessageType::error && !body.starts_with(kTranslationError))
-      return fail(ErrorCode::failed, "the sandbox's switch refused a frame with the OpenFlow error " +
+      return fail(ErrorCode::failed, "the sandbox's switch refused a message with the OpenFlow error " +
                                          hexadecimal(body.substr(0, 4)));
   }
   last_used_ = std::chrono::steady_clock::now();

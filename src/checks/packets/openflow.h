@@ -12,7 +12,7 @@
 
 namespace kiln::checks {
 
-/// An OpenFlow 1.3 connection that hands frames to a bridge.
+/// An OpenFlow 1.3 connection that hands frames and commands to a bridge.
 class OpenFlow {
  public:
   /// It connects on first use.
@@ -20,6 +20,8 @@ class OpenFlow {
 
   /// Queues a packet-out message: the flow tables treat the frame as if it had arrived on this port.
   void add_frame(std::uint32_t in_port, std::string_view frame);
+  /// Queues a message that empties one zone of connection tracking.
+  void add_zone_flush(std::uint16_t zone);
   bool has_queued() const { return !output_.empty(); }
   /// Sends the queued messages, and returns when the bridge has processed them.
   Result<> barrier();

@@ -512,7 +512,8 @@ void Prober::list_attempts(const Trial& trial, Outcome& outcome) {
   }
 }
 
-Result<Reached> Prober::replay(const Probe& probe, const Sent& sent, const Hosts::AfterPacket& after_packet) {
+Result<Reached> Prober::replay(const Probe& probe, const Sent& sent, const Hosts::AfterPacket& after_packet,
+                               const std::function<bool()>& shows_drop) {
   Attempt attempt{sent, &probe, first_hops(probe, network_).at(sent.first_hop)};
   KILN_TRY(testbed_.use_exact_flows(true));
   // OVN answers only a real query, which then has no receiver.
@@ -524,6 +525,9 @@ Result<Reached> Prober::replay(const Probe& probe, const Sent& sent, const Hosts
     for (bool is_learning = true; is_learning;) {
       KILN_TRY(send_round({&attempt}, after_packet));
       if (!attempt.is_lost() || testbed_.moves() == 0) break;
+      if (attempt.reached == sent.reached &&
+          (attempt.is_explained || attempt.reached == Reached::wrong_address || shows_drop()))
+        break;
       KILN_TRY(testbed_.settle());
       KILN_TRY_ASSIGN(is_learning, testbed_.has_new_neighbours());
     }

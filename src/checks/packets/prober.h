@@ -32,8 +32,10 @@ class Prober {
   /// `on_progress` receives the number of probes that are done.
   Result<std::vector<Outcome>> run(const std::vector<Probe>& probes,
                                    const std::function<void(std::size_t)>& on_progress);
-  /// Repeats one attempt, packet by packet, and returns how far it got.
-  Result<Reached> replay(const Probe& probe, const Sent& sent, const Hosts::AfterPacket& after_packet);
+  /// Repeats one attempt, packet by packet, and returns how far it got. `shows_drop` is true if the caller
+  /// has seen a rule drop the lost packet, so that no router was waiting for a neighbour.
+  Result<Reached> replay(const Probe& probe, const Sent& sent, const Hosts::AfterPacket& after_packet,
+                         const std::function<bool()>& shows_drop);
   Result<> release_claims() { return hosts_.release_claims(); }
 
  private:
@@ -64,6 +66,7 @@ class Prober {
   std::optional<Outcome> prepare(Trial& trial, std::set<std::string>& labels);
   void note_balancers(const Course& course, Way& way, Trial& trial) const;
   void note_tracking(const Course& course, Way& way, const Probe& probe) const;
+  void note_redirection(const Course& course, Way& way) const;
   void avoid_source_ports(const Course& course);
   bool is_open(const Course& course) const;
   void add_attempts(Trial& trial) const;

@@ -86,6 +86,7 @@ Result<> Wire::send_now(const std::string& interface, std::size_t chassis, const
 Result<> Wire::flush(const Receive& receive) {
   for (const auto& [position, bytes, has_crossed] : std::exchange(queued_, {})) {
     const Link& link = links_[position];
+    chassis_of_round_.insert(link.device.chassis);
     if (!uses_datapath_) {
       link.bridge->add_frame(link.device.ofport, bytes);
       continue;

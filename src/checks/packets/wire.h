@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -74,6 +75,10 @@ class Wire {
     queued_.clear();
   }
 
+  void start_round() { chassis_of_round_.clear(); }
+  /// The chassis to which flush() has sent a frame since start_round().
+  const std::set<std::size_t>& chassis_of_round() const { return chassis_of_round_; }
+
   /// Queues a frame. The next flush() sends it.
   void send(const std::string& interface, const Frame& frame) { send(interface, encode(frame)); }
   void send(const std::string& interface, std::string_view bytes);
@@ -116,6 +121,7 @@ class Wire {
   std::map<std::string, std::size_t> seats_;                             ///< the chassis of each host
   std::map<std::pair<std::string, Mac>, std::size_t> macs_;              ///< on the cables
   std::vector<Queued> queued_;
+  std::set<std::size_t> chassis_of_round_;
   std::array<char, 8192> buffer_{};
   Watcher watcher_;
   bool uses_datapath_ = false;

@@ -300,6 +300,7 @@ void Explainer::add_hop(const LogicalFlow& flow, const RowId& datapath, const En
              (flow.actions.contains("arp {") || flow.actions.contains("nd_ns {"))) {
     hop = network.name_of(datapath.first, datapath.second);
     hop.detail = "gets no answer from the next hop";
+    lacks_next_hop_ = true;
     hop.drops = true;
   } else {
     return;
@@ -417,12 +418,13 @@ Result<std::vector<AclHit>> Explainer::applied_acls(const Probe& probe, Outcome&
       path = {};
       hits.clear();
       translations_.clear();
+      lacks_next_hop_ = false;
     }
     // The later segments of a connection are shown only where they are what failed. So is address resolution.
     const bool is_later = sent.kind != Frame::Kind::request && sent.kind != Frame::Kind::reply;
     const bool is_shown =
         !is_later || (outcome.reached >= Reached::data && outcome.reached != Reached::source_again);
-    if (!is_shown && !forwarding_.rules().tells_segments_apart()) return testbed_.purge_flows();
+    if (!is_shown && !forwarding_.rules().tells_segments_apart()) return testbed_.purge_flows_of_round();
     const bool is_unresolved = outcome.reached == (is_request ? Reached::source : Reached::target);
     AclHit seen{{},
                 {},
@@ -444,12 +446,15 @@ Result<std::vector<AclHit>> Explainer::applied_acls(const Probe& probe, Outcome&
                       hops, is_unresolved ? ignored : hits));
     }
     if (is_shown) (is_request ? path.request : path.reply) = std::move(hops);
-    return testbed_.purge_flows();
+    return testbed_.purge_flows_of_round();
+  };
+  const auto shows_drop = [&] {
+    return !lacks_next_hop_ && deciding_hop(path, outcome.reached).value_or(Hop{}).drops;
   };
   entries_.clear();
   testbed_.wire().watch(
       [this](std::size_t chassis, bool has_crossed) { return note_entries(chassis, has_crossed); });
-  const Result<Reached> replayed = prober_.replay(probe, outcome, trace_packet);
+  const Result<Reached> replayed = prober_.replay(probe, outcome, trace_packet, shows_drop);
   testbed_.wire().watch({});
   KILN_TRY_ASSIGN(const Reached again, replayed);
   // An undecided probe keeps its reason, which may be why the results differ: NAT picks ports at random.

@@ -70,6 +70,7 @@ class Explainer {
   Prober& prober_;
   const Forwarding& forwarding_;
   bool prepared_ = false;
+  bool lacks_next_hop_ = false;   ///< a router of the present conversation has asked for one
   std::vector<Entry> entries_;    ///< of the present packet, in its order
   std::vector<Uuid> flow_uuids_;  ///< sorted
   std::map<std::uint32_t, LogicalFlow> flows_;

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "checks/packets/flow_edits.h"
 #include "checks/paths/network.h"
@@ -18,6 +19,8 @@ namespace {
 
 constexpr const char* kLoopInterface = "kiln test loop";
 constexpr int kLargestMtu = 16000;
+/// Flushing all 65,536 zones at once costs as much as flushing about this many one by one.
+constexpr std::size_t kMostSingleZones = 200;
 
 ovsdb::Mutate add_settings(const TextMap& settings) {
   return {"Open_vSwitch", {}, {{"external_ids", "insert", ovsdb::Value::strings(settings)}}};
@@ -37,7 +40,8 @@ SandboxChassis::SandboxChassis(const sandbox::Sandbox& sandbox,
     : further_(std::move(further)),
       files_(further_ ? further_->files : sandbox),
       ovn_(ovn),
-      identity_(std::move(identity)) {}
+      identity_(std::move(identity)),
+      bridge_(files_.directory + '/' + resources::kIntegrationBridge + ".mgmt") {}
 
 Result<std::unique_ptr<SandboxChassis>> SandboxChassis::connect(
     const sandbox::Sandbox& sandbox, std::optional<sandbox::FurtherChassis> further,
@@ -136,11 +140,31 @@ Result<> SandboxChassis::connect_to(Wire& wire) {
     KILN_TRY(wire.connect(interface, device));
   }
   if (!output_table_) KILN_TRY(find_output_table());
+  KILN_TRY(read_zones());
   // The groups choose by a hash that the attempts control.
   KILN_TRY_ASSIGN(const std::string dumped, ofctl("dump-groups", ""));
   if (const std::string groups = groups_with_own_hash(dumped); !groups.empty())
     KILN_TRY(ofctl("mod-group", "-", groups));
   return {};
+}
+
+/// A port without a zone of its own uses zone 0.
+Result<> SandboxChassis::read_zones() {
+  KILN_TRY_ASSIGN(const auto rows, select_rows(*database_, "Open_vSwitch", {"Bridge", {}, {"external_ids"}}));
+  zones_ = {0};
+  for (const ovsdb::Row& row : rows)
+    for (const auto& [key, value] : ovsdb::column(row, "external_ids").as_string_map())
+      if (key.starts_with("ct-zone-")) zones_.insert(number_in<std::uint16_t>(value).value_or(0));
+  return {};
+}
+
+Result<> SandboxChassis::forget_connections() {
+  if (zones_.empty() || zones_.size() > kMostSingleZones) {
+    KILN_TRY(vswitchd().call("dpctl/flush-conntrack"));
+    return {};
+  }
+  for (const std::uint16_t zone : zones_) bridge_.add_zone_flush(zone);
+  return bridge_.barrier();
 }
 
 Result<> SandboxChassis::find_output_table() {
@@ -155,8 +179,9 @@ Result<> SandboxChassis::find_output_table() {
 
 Result<std::string> SandboxChassis::ofctl(const std::string& command, const std::string& argument,
                                           const std::string& input) const {
-  std::vector<std::string> words{ovn_.programs.at("ovs-ofctl"), "--protocols=OpenFlow15", command,
-                                 "unix:" + devices_.at(kControlInterface).socket};
+  // To resolve names, ovs-ofctl would fetch the features of all tables, which costs more than the command.
+  std::vector<std::string> words{ovn_.programs.at("ovs-ofctl"), "--protocols=OpenFlow15", "--no-names",
+                                 command, "unix:" + devices_.at(kControlInterface).socket};
   if (!argument.empty()) words.push_back(argument);
   KILN_TRY_ASSIGN(transport::Ended ended, transport::run_process(words, input, kDaemonTimeout));
   if (ended.exit_code != 0) return fail(ErrorCode::failed, std::string(trim(ended.errors)));
@@ -178,7 +203,7 @@ Result<> SandboxChassis::split_paths(bool split) {
   if (!split) return delete_flows(kLoopCookie);
   const int table = output_table_.value_or(0);
   KILN_TRY_ASSIGN(const std::string dumped, ofctl("dump-flows", fmt::format("table={}", table)));
-  KILN_TRY(ofctl("add-flows", "-", looped_patch_flows(dumped, table, devices_.at(kLoopInterface).name)));
+  KILN_TRY(ofctl("add-flows", "-", looped_patch_flows(dumped, table, devices_.at(kLoopInterface).ofport)));
   return {};
 }
 

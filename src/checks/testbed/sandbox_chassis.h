@@ -68,6 +68,8 @@ class SandboxChassis {
   /// ovn-controller has installed its flows.
   Result<> connect_to(Wire& wire);
 
+  /// Empties connection tracking.
+  Result<> forget_connections();
   /// True if the datapath has dropped a packet for too many passes through connection tracking since the last
   /// call.
   Result<bool> hit_recirculation_limit();
@@ -88,6 +90,7 @@ class SandboxChassis {
                             const std::string& input = "") const;
   Result<> delete_flows(std::string_view cookie) const;
   Result<> find_output_table();
+  Result<> read_zones();
 
   std::optional<sandbox::FurtherChassis> further_;
   sandbox::Sandbox files_;
@@ -95,6 +98,8 @@ class SandboxChassis {
   Identity identity_;
   std::unique_ptr<ovsdb::Client> database_;
   std::optional<sandbox::Control> vswitchd_;
+  OpenFlow bridge_;
+  std::set<std::uint16_t> zones_;  ///< of connection tracking, at the last connect_to()
   ovsdb::Transaction changes_;
   std::map<std::string, Wire::Device> devices_;  ///< by the name of the interface on the wire
   std::optional<int> output_table_;

@@ -269,12 +269,12 @@ Result<> Testbed::use_exact_flows(bool exact) {
 }
 
 Result<> Testbed::forget_neighbours(const std::set<Ip>& addresses) {
-  KILN_TRY(settle());  // so that no binding is still on its way into the database
+  KILN_TRY(synchronise());  // so that no binding is still on its way into the database
   ovsdb::Transaction deletions;
   for (const Ip& ip : addresses)
     deletions.emplace_back(ovsdb::Delete{"MAC_Binding", {{"ip", "==", ip.text()}}});
   KILN_TRY_ASSIGN(const auto results, southbound_->transact("OVN_Southbound", deletions, kDaemonTimeout));
-  if (std::ranges::any_of(results, &ovsdb::OperationResult::count)) KILN_TRY(settle());
+  if (std::ranges::any_of(results, &ovsdb::OperationResult::count)) KILN_TRY(synchronise());
   return forget_flows();
 }
 
@@ -331,22 +331,21 @@ Result<> Testbed::synchronise() {
 /// Binding a gateway or a localnet port takes ovn-controller several passes through the databases. The
 /// chassis are ready when two further complete passes have bound nothing and added no interface.
 Result<> Testbed::settle() {
-  std::pair<std::map<std::string, ovsdb::Value>, std::size_t> last;
   for (int unchanged = 0; unchanged < 2;) {
     KILN_TRY(synchronise());
     KILN_TRY_ASSIGN(const auto bound,
                     select_rows(*southbound_, "OVN_Southbound",
                                 {"Port_Binding", {{"chassis", "!=", {}}}, {"logical_port", "chassis"}}));
-    decltype(last) now;
+    Bindings now;
     for (const ovsdb::Row& row : bound)
-      now.first[text_in(row, "logical_port")] = ovsdb::column(row, "chassis");
+      now.chassis[text_in(row, "logical_port")] = ovsdb::column(row, "chassis");
     for (const auto& chassis : running_chassis_) {
       KILN_TRY_ASSIGN(const auto interfaces,
                       select_rows(chassis->database(), "Open_vSwitch", {"Interface", {}, {"_uuid"}}));
-      now.second += interfaces.size();
+      now.interfaces += interfaces.size();
     }
-    unchanged = now == last ? unchanged + 1 : 0;
-    last = std::move(now);
+    unchanged = now == bindings_ ? unchanged + 1 : 0;
+    bindings_ = std::move(now);
   }
   return {};
 }
@@ -393,13 +392,20 @@ Result<bool> Testbed::hit_recirculation_limit() {
   return has_hit;
 }
 
+Result<> Testbed::purge_flows_of_round() {
+  for (const std::size_t chassis : wire_.chassis_of_round())
+    KILN_TRY(running_chassis_[chassis]->vswitchd().call("revalidator/purge"));
+  return {};
+}
+
 Result<> Testbed::forget_flows() {
-  KILN_TRY(purge_flows());
+  KILN_TRY(call_switches("revalidator/purge"));
   return forget_connections();
 }
 
 Result<> Testbed::forget_connections() {
-  return call_switches("dpctl/flush-conntrack");
+  for (const auto& chassis : running_chassis_) KILN_TRY(chassis->forget_connections());
+  return {};
 }
 
 }  // namespace kiln::checks

@@ -66,6 +66,7 @@ class Testbed {
   const Chassis& chassis() const { return chassis_; }
   const Failover& failover() const { return failover_; }
   Wire& wire() { return wire_; }
+  const Wire& wire() const { return wire_; }
   ovsdb::Client& southbound() { return *southbound_; }
   const std::vector<std::unique_ptr<SandboxChassis>>& running_chassis() const { return running_chassis_; }
   /// Starts another chassis, and connects it to the underlay.
@@ -92,9 +93,9 @@ class Testbed {
   Result<std::vector<health::RejectedRow>> rejected_rows() const;
   /// Empties connection tracking.
   Result<> forget_connections();
-  /// Empties the datapath's flow cache.
-  Result<> purge_flows() { return call_switches("revalidator/purge"); }
-  /// Empties both.
+  /// Empties the datapath's flow cache on Wire::chassis_of_round().
+  Result<> purge_flows_of_round();
+  /// Empties both, on every chassis.
   Result<> forget_flows();
   /// Makes the routers resolve these addresses again.
   Result<> forget_neighbours(const std::set<Ip>& addresses);
@@ -122,6 +123,13 @@ class Testbed {
     std::set<Uuid> members = {};       ///< in HA_Chassis
     std::set<Uuid> bindings = {};      ///< of gateway routers
     std::set<std::string> ports = {};  ///< the logical ports that the chassis claims
+  };
+
+  /// What the chassis have bound.
+  struct Bindings {
+    std::map<std::string, ovsdb::Value> chassis = {};  ///< by logical port
+    std::size_t interfaces = 0;
+    bool operator==(const Bindings&) const = default;
   };
 
   Testbed(const Content& content, TestbedOptions options, ovsdb::Tables expected);
@@ -165,6 +173,7 @@ class Testbed {
   std::set<std::string> expected_ports_;
   Seats plugged_;                                                   ///< what plug() has made of them
   std::optional<std::map<std::string, GatewayRows>> gateway_rows_;  ///< by gateway_seat()
+  Bindings bindings_;                                               ///< as settle() has last seen them
   std::vector<ovsdb::Row> monitors_;
   std::set<std::pair<std::string, std::string>> seen_neighbours_;  ///< a router port and an address
   int moves_ = 0;
