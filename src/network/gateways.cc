@@ -102,7 +102,9 @@ std::set<Prefix> networks_behind(const Model& model, const Row& router) {
 
 bool is_distributed(const Model& model, const Link& link) {
   return link.router().option("chassis").empty() && !is_gateway_port(model, *link.router_port) &&
-         link.router_port->option("reside-on-redirect-chassis") != "true";
+         // OVN ignores this option unless the router has exactly one gateway port.
+         (link.router_port->option("reside-on-redirect-chassis") != "true" ||
+          gateways_of(model, link.router()).size() != 1);
 }
 
 std::map<const Row*, const Row*> switches_that_track_one_way(const Model& model) {

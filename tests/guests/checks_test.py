@@ -92,6 +92,25 @@ policies.p = { priority = 100, match = "ip4.src == 10.0.1.12/31 && tcp", action 
         check = {"from": "a/a2", "to": "203.0.113.2", "tcp": 80, "expect": "deny"}
         self.assertEqual(start_test(configuration, [check], bed.release, bed.directory)()["checks"][0]["result"], "failed")
 
+    def test_a_host_on_a_routed_vlan_enters_at_any_node(self):
+        configuration = tomllib.loads(NETWORK.split("checks = ")[0])
+        configuration["switches"]["v"] = {"physnet": "public", "vlan": 20, "subnet": ["172.20.0.0/24"], "mtu": 1400, "router": "r",
+                                          "ports": {"v1": {"ip": ["172.20.0.11"]}}}
+        configuration["routers"]["r"]["forwards"] = {"203.0.113.2:8443": "172.20.0.11:22"}
+        bed = self.enterContext(Testbed(configuration))
+        bed.apply()
+        bed.boot("v/v1", "a/a1", chassis=["n1", "n2"])
+        bed.listen("tcp", 22)
+        host = self.enterContext(bed.outside.visitor("public", 20, "172.20.0.9/24", "172.20.0.1"))
+        connection = Connection(host, "203.0.113.2", "tcp", 8443, size=64)
+
+        with bed.delivering_to("n2", "v"):
+            self.assertEqual(bed.failures([connection]), [])
+        with bed.delivering_to("n1", "v"):
+            self.assertFalse(any(bed.attempt([connection], timeout=1.5)))
+        check = {"from": "172.20.0.9", "to": "203.0.113.2", "tcp": 8443, "expect": "deny"}
+        self.assertEqual(start_test(configuration, [check], bed.release, bed.directory)()["checks"][0]["result"], "failed")
+
 
 class Guard(unittest.TestCase):
     releases = ("25.03",)

@@ -173,6 +173,36 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   shows "it works only if a physical router is on the network of switch v"
 }
 
+# bats test_tags=each-release
+@test "a host on a routed VLAN may enter the router at every node that runs it" {
+  gateway
+  vlan 'router = "r", mtu = 1400'
+  add 'routers.r.forwards."203.0.113.2:8443" = "v/v1:22"' \
+    'checks = [{ from = "172.20.0.99", to = "203.0.113.2", tcp = 8443, expect = "deny" }, { from = "172.20.0.99", to = "a/a1", tcp = 22 }]'
+  for release in "${releases[@]}"; do
+    run -1 kiln test --ovn "$release" --json-into result.json
+    shows "partly allowed: with the request entering at a node without a gateway"
+    [ "$(jq -c '[.checks[].result]' result.json)" = '["failed","passed"]' ]
+    [ "$(jq -r '[.checks[0].probes[0].placements[] | "\(.entry_node):\(.verdict)"] | unique | join(", ")' result.json)" = \
+      "n1:deny, other node 1:partial" ]
+  done
+}
+
+@test "redirection over the physical network is undecided until each node has its own MAC address" {
+  add 'switches.up.physnet = "public"' 'routers.r.routes.default = { ip-prefix = "0.0.0.0/0", nexthop = "203.0.113.1" }' \
+    'routers.r.nat.out = { type = "snat", external-ip = "203.0.113.2", logical-ip = "10.0.0.0/8" }' \
+    'routers.r.ports.up = { switch = "up", networks = ["203.0.113.2/24"], options.redirect-type = "bridged", gateway-chassis.n1 = { chassis-name = "n1", priority = 1 } }' \
+    'switches.a.ports.a1.options.requested-chassis = "n1"'
+  check a/a1 198.51.100.7 allow
+  nodes 1
+  run -0 kiln test
+  add 'nodes.n2.address = "192.0.2.12"' 'nodes.n3.address = "192.0.2.13"'
+  run -1 kiln test
+  shows "undecided*router port r/up*each node needs its own address for the physical network public in ?ovn-chassis-mac-mappings"
+  for number in 1 2 3; do add "nodes.n$number.controller-options.ovn-chassis-mac-mappings = 'public:02:00:00:00:00:0$number'"; done
+  run -0 kiln test
+}
+
 @test "each of two routed VLANs with the same subnet has its own gateway" {
   add 'switches.v = { physnet = "public", vlan = 110, subnet = "198.19.0.0/24", mtu = 1400, router = "p", ports.v1.ip = "198.19.0.9" }' \
     'switches.w = { physnet = "public", vlan = 120, subnet = "198.19.0.0/24", mtu = 1400, router = "q", ports.w1.ip = "198.19.0.9" }' \

@@ -49,7 +49,8 @@ bool Examiner::is_closed_for(Probe probe, const Sent& sent) const {
 
 Result<> Examiner::find_witness(const Probe& probe, Outcome& outcome) {
   for (const Sent& sent : std::exchange(outcome.unexplained, {})) {
-    const auto pair = std::tuple(probe.from, probe.to, probe.destination().ip, sent.first_hop, sent.reached);
+    const auto pair =
+        std::tuple(probe.from, probe.to, probe.destination().ip, sent.first_hop, sent.entry, sent.reached);
     if (dead_ends_.contains(pair) || probe.exchange != Exchange::connection || passes_lost_gateway(probe) ||
         is_closed_for(probe, sent))
       continue;

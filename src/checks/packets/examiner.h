@@ -62,7 +62,7 @@ class Examiner {
   const Overlaps& overlaps_;
   /// The pairs whose packets a trace has seen dropped for a reason that is the same for all services, in the
   /// present placement.
-  std::set<std::tuple<End, End, Ip, std::size_t, Reached>> dead_ends_;
+  std::set<std::tuple<End, End, Ip, std::size_t, std::optional<std::size_t>, Reached>> dead_ends_;
   std::map<std::string, std::size_t> overlaps_found_;  ///< by description
 };
 

@@ -81,6 +81,13 @@ std::string flows_without_lookup(std::string_view dumped_flows) {
   return flows;
 }
 
+std::string flows_to_routers(const std::set<Mac>& macs, std::uint32_t cable_port) {
+  std::string flows;
+  for (const Mac mac : macs)
+    flows += fmt::format("in_port={},dl_dst={},actions=flood\n", cable_port, mac_text(mac));
+  return flows;
+}
+
 std::string flows_that_end_traces() {
   constexpr int kTables = 254;
   std::string flows;

@@ -138,12 +138,13 @@ Result<> Hosts::play(const std::vector<Attempt*>& attempts, const AfterPacket& a
       std::erase_if(*attempt->arrivals, [&](const auto& first) {
         return first.second == std::pair(attempt->source_port, attempt->ttl);
       });
-    *attempt = {{attempt->first_hop, attempt->source_port, attempt->ttl, attempt->claims},
+    *attempt = {{attempt->first_hop, attempt->source_port, attempt->ttl, attempt->claims, attempt->entry},
                 attempt->probe,
                 attempt->hop,
                 attempt->arrivals};
     last_id_ = static_cast<std::uint16_t>((last_id_ % 0xffff) + 1);
     Conversation& conversation = conversations_[last_id_] = {attempt, first_frame(*attempt, last_id_)};
+    if (const std::optional<std::size_t> entry = attempt->entry) testbed_.deliver_to(*entry, last_id_);
     send({attempt->hop, conversation.request}, conversation);
   }
   KILN_TRY(run_until_quiet());
@@ -308,7 +309,8 @@ void Hosts::transmit(const Packet& packet, Conversation& conversation) {
     frame.vlan = hop.vlan;
     if (is_forwarded)
       return testbed_.wire().send(hop.interface,
-                                  with_link_header(frame, frame.source_mac, frame.destination_mac, hop.vlan));
+                                  with_link_header(frame, frame.source_mac, frame.destination_mac, hop.vlan),
+                                  frame.id);
     attempt.is_explained = attempt.lacks_neighbour = false;
     note(stage_of(frame.kind), loss_of(frame, attempt.receiver));
     return testbed_.wire().send(hop.interface, frame);

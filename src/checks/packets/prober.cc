@@ -23,6 +23,7 @@
 #include "checks/packets/rounds.h"
 #include "checks/paths/dns_responder.h"
 #include "checks/paths/first_hop.h"
+#include "checks/paths/gateways.h"
 #include "ovsdb/deadline.h"
 
 namespace kiln::checks {
@@ -181,6 +182,24 @@ void Prober::note_tracking(const Course& course, Way& way, const Probe& probe) c
     }
 }
 
+/// Without an address of its own, a node redirects with that of the gateway port. Its bridge drops such
+/// frames, and its other frames make the physical switches deliver the gateway's traffic to the wrong node.
+void Prober::note_redirection(const Course& course, Way& way) const {
+  const Chassis& nodes = testbed_.chassis();
+  for (const network::Row* const port : course.rows) {
+    if (port->kind != &catalog::logical_router_port() || port->option("redirect-type") != "bridged") continue;
+    const std::vector<network::Gateway> gateways = gateways_of(network_.model(), *port->parent);
+    if (!way.is_open || !way.doubt.empty() || gateways.size() != 1 || gateways.front().port != port) continue;
+    for (const network::Link* const link : outer_links(network_.model(), gateways.front()))
+      for (const Localnet& localnet : network_.switches().at(link->on->uuid).localnets)
+        if (nodes.lacks_own_mac(localnet.physnet, active_node(gateways.front(), nodes)))
+          way.doubt = fmt::format(
+              "{} has `redirect-type = \"bridged\"`, so each node needs its own address for the physical "
+              "network {} in `ovn-chassis-mac-mappings`",
+              network_.title_of(*port), localnet.physnet);
+  }
+}
+
 /// Connection tracking could take a request from the destination port of another probe for its reply.
 void Prober::avoid_source_ports(const Course& course) {
   for (const Via& destination : course.destinations)
@@ -217,6 +236,7 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
           way.choices);
     note_balancers(course, way, trial);
     note_tracking(course, way, probe);
+    note_redirection(course, way);
     one_sided_.watch(probe, course);
     avoid_source_ports(course);
     if (network_.ports().contains(course.hop.interface)) labels.insert(course.hop.interface);
@@ -284,7 +304,7 @@ void Prober::add_attempts(Trial& trial) const {
         const bool has_other_ttl = varies_ttl(probe) && probe.header.ttl == Header().ttl;
         const int ttl = has_other_ttl ? std::min(probe.header.ttl + static_cast<int>(sent), kHighestTtl)
                                       : probe.header.ttl;
-        trial.attempts.push_back({{number, 0, ttl, claims}, &probe, way.hop, arrivals});
+        trial.attempts.push_back({{number, 0, ttl, claims, probe.entry}, &probe, way.hop, arrivals});
       }
     }
 }

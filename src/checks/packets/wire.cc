@@ -49,20 +49,20 @@ Result<> Wire::connect(const std::string& interface, const Device& device) {
   return {};
 }
 
-void Wire::send(const std::string& interface, std::string_view bytes) {
+void Wire::send(const std::string& interface, std::string_view bytes, MacTable::Conversation conversation) {
   if (const auto seat = seats_.find(interface); seat != seats_.end())
     queued_.push_back({positions_.at(interface).at(seat->second), std::string(bytes)});
   else
-    switch_frame(interface, bytes, std::nullopt);
+    switch_frame(interface, bytes, conversation, std::nullopt);
 }
 
 /// `from` is the chassis that has sent the frame, unless an outside host has.
 void Wire::switch_frame(const std::string& interface, std::string_view bytes,
-                        std::optional<std::size_t> from) {
+                        MacTable::Conversation conversation, std::optional<std::size_t> from) {
   const auto destination = static_cast<Mac>(from_bytes(bytes.substr(0, kMacSize)));
-  const auto known = macs_.find({interface, destination});
+  const std::optional<std::size_t> known = macs_.find({interface, destination}, conversation);
   for (const auto& [chassis, position] : positions_.at(interface))
-    if (chassis != from && destination != kOutsideMac && (known == macs_.end() || known->second == chassis))
+    if (chassis != from && destination != kOutsideMac && known.value_or(chassis) == chassis)
       queued_.push_back({position, std::string(bytes), from.has_value()});
 }
 
@@ -110,12 +110,13 @@ void Wire::take(std::size_t position, std::string_view bytes, const Receive& rec
   const std::optional<Frame> frame =
       network::decode(link.interface == kUnderlayInterface ? inside_tunnel(bytes) : bytes);
   const bool is_cable = link.device.role == Role::cable;
+  const MacTable::Conversation conversation = frame ? frame->id : 0;
   // An answer that `receive` sends must not be flooded.
   if (is_cable)
-    learn(link.interface, static_cast<Mac>(from_bytes(bytes.substr(kMacSize, kMacSize))),
-          link.device.chassis);
+    macs_.learn({link.interface, static_cast<Mac>(from_bytes(bytes.substr(kMacSize, kMacSize)))},
+                link.device.chassis, conversation);
   if ((!frame || receive(link.interface, *frame)) && is_cable)
-    switch_frame(link.interface, bytes, link.device.chassis);
+    switch_frame(link.interface, bytes, conversation, link.device.chassis);
 }
 
 Result<> Wire::read_frames(std::size_t position, const Receive& receive) {

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "checks/packets/mac_table.h"
 #include "checks/packets/openflow.h"
 #include "checks/probes/probe.h"
 #include "network/frame.h"
@@ -65,23 +66,23 @@ class Wire {
   bool has(const std::string& interface) const { return positions_.contains(interface); }
   /// From now on, the frames of this host enter that chassis.
   void move(const std::string& interface, std::size_t chassis) { seats_[interface] = chassis; }
-  /// Tells the switch of a cable where a MAC address is.
-  void learn(const std::string& interface, Mac mac, std::size_t chassis) {
-    macs_[{interface, mac}] = chassis;
-  }
+  MacTable& macs() { return macs_; }
   /// Drops what the cables have learned, and the frames that are on their way.
   void forget_places() {
-    macs_.clear();
+    macs_ = {};
     queued_.clear();
   }
 
-  void start_round() { chassis_of_round_.clear(); }
+  void start_round() {
+    chassis_of_round_.clear();
+    macs_.end_conversations();
+  }
   /// The chassis to which flush() has sent a frame since start_round().
   const std::set<std::size_t>& chassis_of_round() const { return chassis_of_round_; }
 
   /// Queues a frame. The next flush() sends it.
-  void send(const std::string& interface, const Frame& frame) { send(interface, encode(frame)); }
-  void send(const std::string& interface, std::string_view bytes);
+  void send(const std::string& interface, const Frame& frame) { send(interface, encode(frame), frame.id); }
+  void send(const std::string& interface, std::string_view bytes, MacTable::Conversation conversation);
   /// Sends this frame alone, and leaves the queued ones for the next flush().
   Result<> send_now(const std::string& interface, std::size_t chassis, const Frame& frame);
   /// Lets the datapath receive the frames. That is slow, but leaves a flow there for each, which can be
@@ -110,7 +111,8 @@ class Wire {
     bool has_crossed = false;
   };
 
-  void switch_frame(const std::string& interface, std::string_view bytes, std::optional<std::size_t> from);
+  void switch_frame(const std::string& interface, std::string_view bytes, MacTable::Conversation conversation,
+                    std::optional<std::size_t> from);
   static Result<> send_to_datapath(const Link& link, std::string_view bytes);
   void take(std::size_t position, std::string_view bytes, const Receive& receive);
   Result<> read_frames(std::size_t position, const Receive& receive);
@@ -119,7 +121,7 @@ class Wire {
   std::vector<Link> links_;
   std::map<std::string, std::map<std::size_t, std::size_t>> positions_;  ///< by interface, then by chassis
   std::map<std::string, std::size_t> seats_;                             ///< the chassis of each host
-  std::map<std::pair<std::string, Mac>, std::size_t> macs_;              ///< on the cables
+  MacTable macs_;
   std::vector<Queued> queued_;
   std::set<std::size_t> chassis_of_round_;
   std::array<char, 8192> buffer_{};

@@ -15,6 +15,7 @@
 #include "catalog/global_options.h"
 #include "config/checks/check_traffic.h"
 #include "model/id.h"
+#include "network/gateways.h"
 #include "network/ports.h"
 #include "network/selectors.h"
 #include "ovsdb/value.h"
@@ -113,6 +114,7 @@ void Network::read_links(const network::Row& row, const std::map<Uuid, std::set<
     const network::PortAddress own = addresses_of(*link.router_port).front();
     RouterLink& router = added.routers.emplace_back(RouterLink{
         link.router().uuid, own.mac.value_or(0), own.ips, link.router_port, as_port(*link.switch_port)});
+    router.is_distributed = is_distributed(model_, link);
     for (const Prefix& network : own.ips)
       router.port.addresses.push_back({network.address, router.mac, network});
   }

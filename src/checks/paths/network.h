@@ -24,6 +24,7 @@ struct RouterLink {
   std::vector<Prefix> networks = {};
   const network::Row* row = nullptr;  ///< the router port
   Port port = {};                     ///< the switch port that leads to it, with the router's addresses
+  bool is_distributed = false;        ///< see network::is_distributed()
 
   /// True if this is a default route by that router port.
   bool takes_default(const HostRoute& route) const {

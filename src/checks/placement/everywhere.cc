@@ -120,12 +120,17 @@ std::optional<Everywhere::Grant> Everywhere::grant(const Wish& wish, std::size_t
   }
   for (const std::string& node : participants.gateways)
     needs.push_back({{gateway_seat(node)}, node_of.at(gateway_seat(node)), true});
+  const std::optional<std::size_t> entry = layouts[layout].entry;
+  for (const std::vector<std::string>& guests : layouts[layout].entry_guests)
+    needs.push_back({guests, entry.value_or(0)});
   const auto chosen = plan.add(needs, chassis_for(layouts[layout], participants));
   if (!chosen) return std::nullopt;
   for (std::size_t at = 0; at < ends.size(); ++at) {
     *ends[at].first = ends[at].second[(*chosen)[at]];
     if ((*chosen)[at] != 0) granted.rigour = Rigour::any_of_class;
   }
+  for (std::size_t at = 0; at < needs.size(); ++at)
+    if (needs[at].node == entry) granted.entry = plan.seats().at(needs[at].names[(*chosen)[at]]);
   return granted;
 }
 
@@ -145,7 +150,7 @@ Result<> Everywhere::run(std::vector<Wish> wishes, const std::vector<Probe>& pro
         if (layout == wish.layout.value_or(layout)) granted = grant(wish, layout, first, plan);
       for (const std::size_t at : granted ? wish.probes : std::vector<std::size_t>()) {
         Probe probe = probes[at];
-        std::tie(probe.from, probe.to) = std::tie(granted->from, granted->to);
+        std::tie(probe.from, probe.to, probe.entry) = std::tie(granted->from, granted->to, granted->entry);
         const auto [position, is_new] = positions.try_emplace(probe, batch.size());
         if (is_new) batch.push_back(std::move(probe));
         uses.emplace_back(at, *granted, position->second);

@@ -48,6 +48,7 @@ class Everywhere {
     Rigour rigour = Rigour::all;
     End from;
     End to;
+    std::optional<std::size_t> entry = {};  ///< see Probe::entry
   };
   struct Trial {
     std::size_t layout = 0;

@@ -1,6 +1,7 @@
 #include "checks/placement/placements.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "base/text.h"
@@ -15,29 +16,34 @@ namespace {
 /// The userspace datapath limits the passes through connection tracking on each node, so a path through more
 /// switches depends on where its tunnels are.
 constexpr std::ptrdiff_t kMostSwitchesAnywhere = 2;
+constexpr std::size_t kMostEntryGuests = 8;
 
 bool is_long(const Course& course) {
   return std::ranges::count(course.rows, &catalog::logical_switch(), &network::Row::kind) >
          kMostSwitchesAnywhere;
 }
 
-std::string text_of(const std::string& source, const std::string& target,
-                    const std::set<std::string>& gateways) {
+std::string text_of(const Placement& placement, const std::set<std::string>& gateways) {
+  const std::string& source = placement.source_node;
+  const std::string& target = placement.target_node;
   const std::string without = gateways.empty() ? "" : " without a gateway";
   const auto where = [&](const std::string& node) {
     return gateways.contains(node)   ? "the gateway node " + node
            : Chassis::has_name(node) ? "node " + node
                                      : "a node" + without;
   };
+  const auto other = [&](const std::string& node) {
+    return Chassis::has_name(node) ? where(node) : "another node";
+  };
+  if (const std::string& entry = placement.entry_node; !entry.empty())
+    return "the request entering at " + where(entry) +
+           (target.empty() ? "" : " and the target on " + (target == entry ? "that node" : other(target)));
   if (source.empty() && target.empty()) return "";
   if (source.empty() || target.empty())
     return source.empty() ? "the target on " + where(target) : "the source on " + where(source);
   if (!Chassis::has_name(source) && !Chassis::has_name(target))
     return (source == target ? "both ends on one node" : "the ends on different nodes") + without;
   if (source == target) return "both ends on " + where(source);
-  const auto other = [&](const std::string& node) {
-    return Chassis::has_name(node) ? where(node) : "another node";
-  };
   return "the source on " + other(source) + " and the target on " + other(target);
 }
 
@@ -59,6 +65,10 @@ void Placements::add_course(const Probe& probe, const Course& course, bool with_
     has_port = add(&sender->second) || has_port;
   // An outside host sends to every router, and most of them lead nowhere.
   if (!has_port && course.open.empty()) return;
+  if (course.hop.source_mac == kOutsideMac && !course.is_closed() && testbed_.chassis().several_may_be_up())
+    for (const RouterLink& link : network.switches().at(course.hop.on).routers)
+      if (link.is_distributed && std::ranges::count(course.inports, link.row) > 0)
+        found.entry_routers.insert(link.row->parent);
   std::vector<const network::Row*> routers;
   for (const network::Row* const row : course.rows) {
     if (row->kind == &catalog::logical_router()) routers.push_back(row);
@@ -154,23 +164,53 @@ std::vector<std::string> Placements::candidates(const Participants& participants
   return nodes;
 }
 
+bool Placements::can_enter(const Participants& participants, const std::string& node) const {
+  for (const auto& [uuid, each] : analysis_.network.physical_switches())
+    for (const RouterLink& link : each->routers)
+      if (link.is_distributed && participants.entry_routers.contains(link.row->parent) &&
+          testbed_.chassis().suits(node, *each))
+        return true;
+  return false;
+}
+
+/// For each router of the entry, some of its ports that are no target and can run on the node.
+std::vector<std::vector<std::string>> Placements::guests_for_entry(const Participants& participants,
+                                                                   const std::string& node) const {
+  const Network& network = analysis_.network;
+  std::set<const Port*> taken(participants.targets.begin(), participants.targets.end());
+  std::vector<std::vector<std::string>> lists;
+  for (const network::Row* const router : participants.entry_routers) {
+    std::vector<std::string> labels;
+    for (const network::Link& link : network.model().links_of(*router))
+      for (const Port* const port : network.switches().at(link.on->uuid).hosts)
+        if (labels.size() < kMostEntryGuests && !port->is_local && testbed_.can_plug(*port) &&
+            can_run_on(*port, node) && taken.insert(port).second)
+          labels.push_back(port->label);
+    if (!labels.empty()) lists.push_back(std::move(labels));
+  }
+  return lists;
+}
+
 /// A target that cannot run on `target` is on the first node that suits it. Targets do not meet each other,
 /// so those on nodes of one kind without the source or a gateway share a chassis.
 Layout Placements::layout_of(const Participants& participants, const std::string& source,
                              const std::string& target, const std::vector<std::string>& nodes) const {
   Layout layout{{participants.source == nullptr ? "" : source, "", ""}};
+  if (!participants.entry_routers.empty()) layout.placement.entry_node = source;
   std::map<std::pair<std::string, Equipment>, std::size_t> positions;
-  const auto put = [&](const std::string& name, const std::string& node) {
+  const auto position_of = [&](const std::string& node) {
     const Equipment equipment = testbed_.chassis().equipment_of(node);
-    const bool is_distinct = node == layout.placement.source_node || participants.gateways.contains(node);
+    const bool is_distinct = node == layout.placement.source_node || node == layout.placement.entry_node ||
+                             participants.gateways.contains(node);
     const auto [position, is_new] = positions.try_emplace(
         {is_distinct ? node : "", equipment.on(participants.physnets)}, layout.nodes.size());
     if (is_new) layout.nodes.push_back(equipment);
-    layout.node_of[name] = position->second;
+    return position->second;
   };
-  for (const std::string& node : participants.gateways) put(gateway_seat(node), node);
+  for (const std::string& node : participants.gateways)
+    layout.node_of[gateway_seat(node)] = position_of(node);
   const auto put_port = [&](const Port& port, const std::string& node) {
-    put(port.label, node);
+    layout.node_of[port.label] = position_of(node);
     if (const Switch& on = analysis_.network.switches().at(port.on); !testbed_.chassis().suits(node, on))
       layout.obstacle = node + " has no bridge for the physical network " + on.localnets.front().physnet;
   };
@@ -183,8 +223,15 @@ Layout Placements::layout_of(const Participants& participants, const std::string
     put_port(*port, node);
     if (layout.placement.target_node != target) layout.placement.target_node = node;
   }
-  layout.placement.text =
-      text_of(layout.placement.source_node, layout.placement.target_node, participants.gateways);
+  if (!layout.placement.entry_node.empty()) {
+    const bool is_in_use = participants.gateways.contains(source) || layout.placement.target_node == source;
+    if (!is_in_use) layout.entry_guests = guests_for_entry(participants, source);
+    if (is_in_use || !layout.entry_guests.empty())
+      layout.entry = position_of(source);
+    else
+      layout.placement.entry_node.clear();
+  }
+  layout.placement.text = text_of(layout.placement, participants.gateways);
   return layout;
 }
 
@@ -192,20 +239,24 @@ std::vector<Layout> Placements::layouts_of(const Participants& participants) con
   const std::vector<std::string> nodes = candidates(participants);
   const Port* const port = participants.source;
   std::vector<std::string> sources = nodes;
-  if (port != nullptr)
-    std::erase_if(sources, [&](const std::string& node) { return !can_run_on(*port, node); });
-  if (port == nullptr || sources.empty()) sources = {nodes.front()};
+  std::erase_if(sources, [&](const std::string& node) {
+    return port == nullptr ? !can_enter(participants, node) : !can_run_on(*port, node);
+  });
+  if (sources.empty()) sources = {nodes.front()};
   std::vector<Layout> layouts;
-  std::set<std::pair<std::map<std::string, std::size_t>, std::vector<Equipment>>> seen;
+  std::set<std::tuple<std::map<std::string, std::size_t>, std::optional<std::size_t>, std::vector<Equipment>>>
+      seen;
   for (const std::string& source : sources)
     for (const std::string& target : nodes) {
       Layout layout = layout_of(participants, source, target, nodes);
       if (port != nullptr && port->is_local && !participants.targets.empty() &&
           layout.placement.target_node != source)
         continue;
+      if (!participants.entry_routers.empty() && !layout.entry && !layouts.empty()) continue;
       std::vector<Equipment> kinds;
       for (const Equipment& each : layout.nodes) kinds.push_back(each.on(participants.physnets));
-      if (seen.emplace(layout.node_of, std::move(kinds)).second) layouts.push_back(std::move(layout));
+      if (seen.emplace(layout.node_of, layout.entry, std::move(kinds)).second)
+        layouts.push_back(std::move(layout));
     }
   return layouts;
 }

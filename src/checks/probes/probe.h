@@ -66,6 +66,8 @@ struct Probe {
   /// The ends use Port::unused_gateway, as guests with static addresses do.
   bool uses_gateways = false;
   std::optional<std::uint32_t> answered_syn = {};  ///< of a health check; see Frame::foreign_sequence
+  /// The chassis to which the physical network delivers the first frame for a distributed router.
+  std::optional<std::size_t> entry = {};
 
   /// The address and port that the request is sent to.
   Via destination() const { return via.value_or(Via{to.ip, service.port}); }
@@ -153,6 +155,7 @@ struct Placement {
   std::string target_node;  ///< "" unless the request can get to a port
   std::string text;         ///< "the source on the gateway node n1 and the target on another node"
   Verdict verdict = Verdict::unknown;
+  std::string entry_node = {};  ///< "" unless an outside source sends to a router that runs on every node
 };
 
 /// One attempt of a probe. Prober::replay() repeats it.
@@ -161,6 +164,7 @@ struct Sent {
   int source_port = 0;
   int ttl = 0;
   std::vector<Claim> claims = {};
+  std::optional<std::size_t> entry = {};  ///< see Probe::entry
   Reached reached = Reached::nothing;
   std::string receiver = {};  ///< the port or physical network at which the request arrived
   int mtu = 0;                ///< the least that a sender had to keep to, if that is below the probe's size

@@ -161,6 +161,14 @@ Equipment Chassis::equipment_of(const std::string& node) const {
   return equipment;
 }
 
+bool Chassis::lacks_own_mac(const std::string& physnet, const std::string& except) const {
+  return std::ranges::any_of(hosts_, [&](const std::string& node) {
+    const Equipment equipment = equipment_of(node);
+    return node != except && !equipment.unmapped.contains(physnet) &&
+           !equipment.with_own_mac.contains(physnet);
+  });
+}
+
 bool Chassis::suits(const std::string& node, const Switch& on) const {
   const Equipment equipment = equipment_of(node);
   return on.localnets.empty() || std::ranges::any_of(on.localnets, [&](const Localnet& localnet) {

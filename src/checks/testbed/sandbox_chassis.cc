@@ -77,12 +77,12 @@ void SandboxChassis::add_interface(const std::string& bridge, const std::string&
       ovsdb::Mutate{"Bridge", {{"name", "==", bridge}}, {{"ports", "insert", ovsdb::NamedUuid{name}}}});
 }
 
-void SandboxChassis::add_own_ports(const std::set<std::string>& physnets) {
+void SandboxChassis::add_own_ports(const Physnets& physnets) {
   attach(kControlInterface, control_port(identity_.position));
   add_interface(resources::kIntegrationBridge, kLoopInterface, Wire::Role::loop);
   std::vector<std::string> bridges;
   std::vector<std::string> macs;
-  for (const std::string& physnet : physnets) {
+  for (const auto& [physnet, routers] : physnets) {
     if (equipment().unmapped.contains(physnet) || physnet.find_first_of(",:") != std::string::npos) continue;
     const std::string bridge = fmt::format("physnet{}", bridges.size() + 1);
     changes_.emplace_back(
@@ -90,6 +90,7 @@ void SandboxChassis::add_own_ports(const std::set<std::string>& physnets) {
     changes_.emplace_back(
         ovsdb::Mutate{"Open_vSwitch", {}, {{"bridges", "insert", ovsdb::NamedUuid{bridge}}}});
     add_interface(bridge, outside_interface(physnet), Wire::Role::cable);
+    if (!routers.empty()) router_macs_[outside_interface(physnet)] = routers;
     bridges.push_back(physnet + ':' + bridge);
     if (equipment().with_own_mac.contains(physnet))
       macs.push_back(physnet + ':' + mac_text(chassis_mac(identity_.position)));
@@ -129,15 +130,17 @@ Result<bool> SandboxChassis::is_configured() {
 Result<> SandboxChassis::connect_to(Wire& wire) {
   KILN_TRY_ASSIGN(const auto rows,
                   select_rows(*database_, "Open_vSwitch", {"Interface", {}, {"name", "ofport"}}));
-  std::map<std::string, std::int64_t> ofports;
+  ofports_.clear();
   for (const ovsdb::Row& row : rows)
-    ofports[text_in(row, "name")] = ovsdb::column(row, "ofport").as_integer().value_or(0);
+    ofports_[text_in(row, "name")] = ovsdb::column(row, "ofport").as_integer().value_or(0);
   for (auto& [interface, device] : devices_) {
     if (device.ofport != 0) continue;
-    if (ofports[device.name] <= 0)
+    if (ofports_[device.name] <= 0)
       return fail(ErrorCode::failed, "the sandbox's switch did not add an interface for " + interface);
-    device.ofport = static_cast<std::uint32_t>(ofports[device.name]);
+    device.ofport = static_cast<std::uint32_t>(ofports_[device.name]);
     KILN_TRY(wire.connect(interface, device));
+    if (const auto macs = router_macs_.find(interface); macs != router_macs_.end())
+      KILN_TRY(ofctl("add-flows", "-", flows_to_routers(macs->second, device.ofport), interface));
   }
   if (!output_table_) KILN_TRY(find_output_table());
   KILN_TRY(read_zones());
@@ -178,10 +181,10 @@ Result<> SandboxChassis::find_output_table() {
 }
 
 Result<std::string> SandboxChassis::ofctl(const std::string& command, const std::string& argument,
-                                          const std::string& input) const {
+                                          const std::string& input, const std::string& interface) const {
   // To resolve names, ovs-ofctl would fetch the features of all tables, which costs more than the command.
   std::vector<std::string> words{ovn_.programs.at("ovs-ofctl"), "--protocols=OpenFlow15", "--no-names",
-                                 command, "unix:" + devices_.at(kControlInterface).socket};
+                                 command, "unix:" + devices_.at(interface).socket};
   if (!argument.empty()) words.push_back(argument);
   KILN_TRY_ASSIGN(transport::Ended ended, transport::run_process(words, input, kDaemonTimeout));
   if (ended.exit_code != 0) return fail(ErrorCode::failed, std::string(trim(ended.errors)));

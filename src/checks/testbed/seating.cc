@@ -22,11 +22,15 @@ constexpr int kFirstFurtherNumber = 3;
 /// ovn-controller does not claim a port again for half a second.
 constexpr Duration kTimeToClaim = std::chrono::seconds(5);
 
-std::set<std::string> physnets_of(const Network& network) {
-  std::set<std::string> physnets;
+SandboxChassis::Physnets physnets_of(const Network& network) {
+  SandboxChassis::Physnets physnets;
   for (const auto& [uuid, each] : network.physical_switches())
-    for (const Localnet& localnet : each->localnets)
-      if (!localnet.physnet.empty()) physnets.insert(localnet.physnet);
+    for (const Localnet& localnet : each->localnets) {
+      if (localnet.physnet.empty()) continue;
+      std::set<Mac>& macs = physnets[localnet.physnet];
+      for (const RouterLink& link : each->routers)
+        if (link.is_distributed) macs.insert(link.mac);
+    }
   return physnets;
 }
 
@@ -242,15 +246,25 @@ Result<> Testbed::recompute_flows() {
 }
 
 /// An outside host sends to a router's MAC address without asking for it, so the cable cannot learn it first.
-void Testbed::announce_gateways() {
+void Testbed::announce_routers() {
   const network::Model& model = network().model();
   for (const auto& [uuid, each] : network().physical_switches())
-    for (const RouterLink& link : each->routers)
+    for (const RouterLink& link : each->routers) {
+      std::optional<std::size_t> chassis;
       for (const network::Gateway& gateway : gateways_of(model, *link.row->parent))
         if (gateway.port == link.row || !network::is_gateway_port(model, *link.row))
-          for (const Localnet& localnet : each->localnets)
-            wire_.learn(localnet.interface, link.mac,
-                        seat_of(gateway_seat(active_node(gateway, chassis_)), seats_));
+          chassis = seat_of(gateway_seat(active_node(gateway, chassis_)), seats_);
+      for (const Localnet& localnet : each->localnets)
+        wire_.macs().add_router({localnet.interface, link.mac}, chassis);
+    }
+}
+
+void Testbed::deliver_to(std::size_t chassis, MacTable::Conversation conversation) {
+  for (const auto& [uuid, each] : network().physical_switches())
+    for (const RouterLink& link : each->routers)
+      for (const Localnet& localnet : each->localnets)
+        if (link.is_distributed && running_chassis_[chassis]->has_localnet(localnet.port.name))
+          wire_.macs().learn({localnet.interface, link.mac}, chassis, conversation);
 }
 
 Result<> Testbed::plug(const std::set<std::string>& labels) {
@@ -295,7 +309,7 @@ Result<> Testbed::connect_wire(bool has_moved) {
   // What the chassis have sent meanwhile may be from an earlier placement, and must teach no switch.
   KILN_TRY(wire_.drain([](const std::string&, const Frame&) { return false; }));
   if (has_moved) wire_.forget_places();
-  announce_gateways();
+  announce_routers();
   return forget_flows();
 }
 

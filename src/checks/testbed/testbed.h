@@ -87,6 +87,9 @@ class Testbed {
   /// Carries out assign(), connects the other ports with these labels to the first chassis, and returns once
   /// their flows are installed. It leaves out unbound ports.
   Result<> plug(const std::set<std::string>& labels);
+  /// The physical switches send the first frames of this conversation for each distributed router to that
+  /// chassis, if the router runs there.
+  void deliver_to(std::size_t chassis, MacTable::Conversation conversation);
   /// How often plug() has moved something. The routers then forget their neighbours, and so should the hosts.
   int moves() const { return moves_; }
   /// The rows that could not be applied, and those that the daemons complained about. Call plug() first.
@@ -150,7 +153,7 @@ class Testbed {
   Result<> move_gateways();
   Result<> forget_places();
   Result<> recompute_flows();
-  void announce_gateways();
+  void announce_routers();
   Result<> connect_wire(bool has_moved);
   Result<std::string> first_misplaced();
   Result<> wait_for_northd();

@@ -31,6 +31,7 @@ json placements_json(const std::vector<checks::Placement>& placements) {
   for (const checks::Placement& placement : placements)
     list.push_back({{"source_node", or_null(placement.source_node)},
                     {"target_node", or_null(placement.target_node)},
+                    {"entry_node", or_null(placement.entry_node)},
                     {"description", placement.text},
                     {"verdict", to_string(placement.verdict)}});
   return list;

@@ -59,10 +59,15 @@ def private_vips(configuration):
             for vip in balancer["vips"] if vip.startswith("[fd" if ":" in address else "10.")]
 
 
+def routed_switches(configuration):
+    """The switches on a physical network whose gateway is a router of OVN, at the first address."""
+    return {name: switch for name, switch in configuration["switches"].items() if "physnet" in switch and router_of(configuration, name)}
+
+
 def routed_vlans(configuration):
-    """Returns (physnet, VLAN, subnet) for the physical networks whose gateway is a router of OVN, at the first address."""
-    return [(switch["physnet"], switch["vlan"], ipaddress.ip_network(subnet)) for name, switch in configuration["switches"].items()
-            if "physnet" in switch and router_of(configuration, name) for subnet in switch["subnet"]]
+    """Returns (physnet, VLAN, subnet) for each subnet of those switches."""
+    return [(switch["physnet"], switch["vlan"], ipaddress.ip_network(subnet))
+            for switch in routed_switches(configuration).values() for subnet in switch["subnet"]]
 
 
 def has_multipath(configuration):

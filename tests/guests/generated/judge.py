@@ -89,12 +89,13 @@ def is_false_here(world, check, result):
 
 
 def second_opinion(world, check, result, placements):
-    """Measures a mismatch again in these placements. Returns "false pass", "false failure", "unjudged" or None."""
+    """Measures a mismatch again in these placements, each with its entry or None. Returns "false pass", "false failure", "unjudged" or None."""
     drops, is_false = world.recirculation_drops(), False
-    for places in placements:
+    for places, entry in placements:
         world.move(places)
-        if is_false := is_false_here(world, check, result):
-            break
+        with world.entering_at(entry):
+            if is_false := is_false_here(world, check, result):
+                break
     if is_false != result["passed"]:
         return None
     if world.recirculation_drops() != drops or any(each.get("static_gateways") and each["verdict"] != "deny" for each in result["probes"]):
@@ -123,8 +124,8 @@ def compare(world, configuration, checks, tally, seed):
             tally.undecided += 1
             print("undecided:", check, result["undecided"] or [each["reason"] for each in result["probes"] if each["verdict"] == "unknown"][0])
         elif all(own) != result["passed"]:
-            suspects = [places for places, is_true in zip(placements, own, strict=True) if not is_true]
-            if kind := second_opinion(world, check, result, suspects or places_of_failure(configuration, check, result) or [{}]):
+            suspects = [(places, None) for places, is_true in zip(placements, own, strict=True) if not is_true]
+            if kind := second_opinion(world, check, result, suspects or places_of_failure(configuration, check, result) or [({}, None)]):
                 tally.unjudged += kind == "unjudged"
                 print(f"{kind}: {check} in {suspects}; kiln said {[each.get('reason') for each in result['probes']][:3]}", flush=True)
                 mismatches += [(kind, check)] * (kind != "unjudged")
@@ -160,27 +161,29 @@ def judge_seed(world, seed, directory, shrinks, claims):
     return tally
 
 
-def judge_until_crash(world, due, tallies, *options):
-    """Judges and removes the seeds in `due`. Nothing that was measured on a network counts if a switch has crashed meanwhile."""
+def judge_until_crash(world, seeds, directory, shrinks, claims):
+    """Yields each seed with its Tally. Nothing that was measured on a network counts if a switch has crashed meanwhile."""
     def has_crashed():
         return any(chassis.has_crashed_in_conntrack() for chassis in world.bed.chassis.values())
 
-    while due:
+    for seed in seeds:
         try:
-            tally = judge_seed(world, due[0], *options)
+            tally = judge_seed(world, seed, directory, shrinks, claims)
         except AssertionError:
             if not has_crashed():
                 raise
         if has_crashed():
             return
-        (tallies.shorthands if has_only_shorthands(due.pop(0)) else tallies.others).add(tally)
+        yield seed, tally
 
 
 def judge_seeds(seeds, release, directory, shrinks=False, claims=10):
     tallies, due, crashed = Tallies(), list(seeds), []
     while due:
         with Testbed({"cluster": {"name": "generated"}}, release=release, chassis=NODES, physnets=["public"]) as bed:
-            judge_until_crash(World(bed), due, tallies, directory, shrinks, claims)
+            for seed, tally in judge_until_crash(World(bed), list(due), directory, shrinks, claims):
+                (tallies.shorthands if has_only_shorthands(seed) else tallies.others).add(tally)
+                due.remove(seed)
         if due:
             crashed.append(due[0])
             print(f"the guests' ovs-vswitchd crashed on network {due[0]}, so that network does not count yet", flush=True)

@@ -98,6 +98,14 @@ class World:
             self.forget_connections()
             yield
 
+    @contextmanager
+    def entering_at(self, node):
+        """The frames for the routers of all routed VLANs go to this node. With None, the switches learn their place."""
+        with ExitStack() as undo:
+            for name in read.routed_switches(self.configuration) if node else []:
+                undo.enter_context(self.bed.delivering_to(node, name))
+            yield
+
     def source_of(self, probe):
         """Returns a context manager for the host that sends a probe of kiln."""
         if probe["from"] in self.bed.guests:

@@ -8,6 +8,7 @@ class Fabric(Switch):
     def __init__(self, parent_directory, release, physnets):
         super().__init__("fabric", parent_directory, release)
         self.bridges = {physnet: f"physnet{number}" for number, physnet in enumerate(physnets)}
+        self.trunks = {}  # the port for each (host, physnet)
         self.ip("link add underlay up type bridge")
         for bridge in self.bridges.values():
             self.add_bridge(bridge)
@@ -16,7 +17,8 @@ class Fabric(Switch):
         self.ip(f"link set dev {self.cable_from(host, interface)} master underlay")
 
     def connect_trunk(self, host, interface, physnet):
-        self.vsctl("add-port", self.bridges[physnet], self.cable_from(host, interface))
+        self.trunks[host, physnet] = self.cable_from(host, interface)
+        self.vsctl("add-port", self.bridges[physnet], self.trunks[host, physnet])
 
     def connect_access(self, host, interface, physnet, vlan):
         """Without a VLAN, the host gets the untagged frames of the trunks."""

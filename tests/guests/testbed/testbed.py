@@ -1,10 +1,11 @@
 """Puts the parts together: OVN, the outside, kiln and the guests."""
+import itertools
 import os
 import shutil
 import tempfile
 import threading
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 import tomli_w
@@ -199,6 +200,26 @@ class Testbed:
         for switch in [*self.chassis.values(), self.fabric]:
             switch.run("ovs-appctl", "fdb/flush")
         self.settle()
+
+    @contextmanager
+    def delivering_to(self, node, switch):
+        """The physical switches deliver the frames for the routers of a VLAN to this node, as they do while it keeps sending.
+
+        A node that does not run these routers cannot send for them, so nothing changes then.
+        """
+        chassis, localnet = self.chassis[node], self.port(f"{switch}-localnet")
+        physnet, patch = localnet["options"]["network_name"], f"patch-{switch}-localnet-to-br-int"
+        ports = set(as_list(next(row for row in self.rows("Logical_Switch") if row["name"] == switch)["ports"]))
+        peers = {row["options"].get("router-port") for row in self.rows("Logical_Switch_Port") if row["_uuid"] in ports}
+        macs = [row["mac"] for row in self.rows("Logical_Router_Port") if row["name"] in peers]
+        bridge = chassis.run("ovs-vsctl", "port-to-br", patch, check=False).stdout.strip()
+        places = [(chassis, bridge, patch), (self.fabric, self.fabric.bridges[physnet], self.fabric.trunks[chassis, physnet])]
+        with ExitStack() as undo:
+            for (host, on, port), mac in itertools.product(places if bridge else [], macs):
+                host.run("ovs-appctl", "fdb/add", on, port, localnet["tag"] or 0, mac)
+                undo.callback(host.run, "ovs-appctl", "fdb/del", on, localnet["tag"] or 0, mac, check=False)
+            self.settle()
+            yield
 
     def reattach(self, guest, port):
         """Points a guest's interface at a renamed port, as a workload's `attach` does. The guest notices nothing."""
