@@ -99,7 +99,7 @@ policies.p = { priority = 100, match = "ip4.src == 10.0.1.12/31 && tcp", action 
         configuration["routers"]["r"]["forwards"] = {"203.0.113.2:8443": "172.20.0.11:22"}
         bed = self.enterContext(Testbed(configuration))
         bed.apply()
-        bed.boot("v/v1", "a/a1", chassis=["n1", "n2"])
+        bed.boot("v/v1", chassis="n1")
         bed.listen("tcp", 22)
         host = self.enterContext(bed.outside.visitor("public", 20, "172.20.0.9/24", "172.20.0.1"))
         connection = Connection(host, "203.0.113.2", "tcp", 8443, size=64)

@@ -174,7 +174,7 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
 }
 
 # bats test_tags=each-release
-@test "a host on a routed VLAN may enter the router at every node that runs it" {
+@test "a host on a routed VLAN may enter the router at every node, also where the configuration has no guest" {
   gateway
   vlan 'router = "r", mtu = 1400'
   add 'routers.r.forwards."203.0.113.2:8443" = "v/v1:22"' \
@@ -186,6 +186,13 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
     [ "$(jq -r '[.checks[0].probes[0].placements[] | "\(.entry_node):\(.verdict)"] | unique | join(", ")' result.json)" = \
       "n1:deny, other node 1:partial" ]
   done
+  nodes 1 2 3 4
+  sed -i "s/ports.'v\[1-2\]' = {}/ports.v1.options.requested-chassis = 'n1'/" "$file"
+  for port in a.ports.a1 a.ports.a2 b.ports.b1; do add "switches.$port.options.requested-chassis = 'n1'"; done
+  run -1 kiln test
+  shows "partly allowed: with the request entering at node n2 and the target on the gateway node n1"
+  add 'nodes.n1.bridges.br-trunk = { physnet = "trunk", port = "eth1" }'
+  run -0 kiln test
 }
 
 @test "redirection over the physical network is undecided until each node has its own MAC address" {
@@ -194,6 +201,7 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
     'routers.r.ports.up = { switch = "up", networks = ["203.0.113.2/24"], options.redirect-type = "bridged", gateway-chassis.n1 = { chassis-name = "n1", priority = 1 } }' \
     'switches.a.ports.a1.options.requested-chassis = "n1"'
   check a/a1 198.51.100.7 allow
+  run -0 kiln test
   nodes 1
   run -0 kiln test
   add 'nodes.n2.address = "192.0.2.12"' 'nodes.n3.address = "192.0.2.13"'

@@ -81,10 +81,9 @@ std::string flows_without_lookup(std::string_view dumped_flows) {
   return flows;
 }
 
-std::string flows_to_routers(const std::set<Mac>& macs, std::uint32_t cable_port) {
+std::string flows_to_routers(const std::set<Mac>& macs) {
   std::string flows;
-  for (const Mac mac : macs)
-    flows += fmt::format("in_port={},dl_dst={},actions=flood\n", cable_port, mac_text(mac));
+  for (const Mac mac : macs) flows += fmt::format("dl_dst={},actions=flood\n", mac_text(mac));
   return flows;
 }
 

@@ -35,9 +35,9 @@ std::string looped_patch_flows(std::string_view dumped_flows, int output_table, 
 /// ovn-controller does if it has no answer. `dumped_flows` are those for UDP over IPv4 from and to port 53.
 std::string flows_without_lookup(std::string_view dumped_flows);
 
-/// The bridge of a physical network also learns the address of a distributed router from the frames of other
-/// chassis, and would then drop the frames for it. With these flows, it passes them on from the cable.
-std::string flows_to_routers(const std::set<Mac>& macs, std::uint32_t cable_port);
+/// The bridge of a physical network would learn a router's address from whichever chassis has last sent with
+/// it, and could then drop the frames for it. With these flows, only the MacTable decides where they go.
+std::string flows_to_routers(const std::set<Mac>& macs);
 
 /// `ofproto/trace` continues after connection tracking, but does not apply NAT. The trace can then enter a
 /// routing loop, in which each MTU check doubles the output. These flows end a trace at connection tracking

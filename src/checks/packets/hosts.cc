@@ -157,7 +157,13 @@ Result<> Hosts::play(const std::vector<Attempt*>& attempts, const AfterPacket& a
     KILN_TRY(after_packet(packet.frame));
   }
   conversations_.clear();
-  if (std::exchange(has_solicited_, false)) last_solicitation_ = std::chrono::steady_clock::now();
+  if (!std::exchange(has_solicited_, false)) return {};
+  // The delay of a MAC binding starts when ovn-controller handles the packet.
+  KILN_TRY(await_controller([this](const std::string& interface, const Frame& frame) {
+    if (interface == kControlInterface) on_frame(interface, frame);
+    return false;
+  }));
+  last_solicitation_ = std::chrono::steady_clock::now();
   return {};
 }
 

@@ -182,21 +182,23 @@ void Prober::note_tracking(const Course& course, Way& way, const Probe& probe) c
     }
 }
 
-/// Without an address of its own, a node redirects with that of the gateway port. Its bridge drops such
-/// frames, and its other frames make the physical switches deliver the gateway's traffic to the wrong node.
+/// A node without an address of its own redirects with that of the gateway port. The physical switches then
+/// deliver the gateway's traffic to that node, whichever guest has sent.
 void Prober::note_redirection(const Course& course, Way& way) const {
   const Chassis& nodes = testbed_.chassis();
   for (const network::Row* const port : course.rows) {
-    if (port->kind != &catalog::logical_router_port() || port->option("redirect-type") != "bridged") continue;
+    if (!way.doubt.empty() || !redirects_by_bridge(*port)) continue;
     const std::vector<network::Gateway> gateways = gateways_of(network_.model(), *port->parent);
-    if (!way.is_open || !way.doubt.empty() || gateways.size() != 1 || gateways.front().port != port) continue;
+    if (gateways.size() != 1 || gateways.front().port != port) continue;
     for (const network::Link* const link : outer_links(network_.model(), gateways.front()))
-      for (const Localnet& localnet : network_.switches().at(link->on->uuid).localnets)
-        if (nodes.lacks_own_mac(localnet.physnet, active_node(gateways.front(), nodes)))
-          way.doubt = fmt::format(
-              "{} has `redirect-type = \"bridged\"`, so each node needs its own address for the physical "
-              "network {} in `ovn-chassis-mac-mappings`",
-              network_.title_of(*port), localnet.physnet);
+      for (const Localnet& localnet : network_.switches().at(link->on->uuid).localnets) {
+        if (!nodes.lacks_own_mac(localnet.physnet, active_node(gateways.front(), nodes))) continue;
+        way.doubt = fmt::format(
+            "{} has `redirect-type = \"bridged\"`, so each node needs its own address for the physical "
+            "network {} in `ovn-chassis-mac-mappings`",
+            network_.title_of(*port), localnet.physnet);
+        way.doubts_denial = false;
+      }
   }
 }
 

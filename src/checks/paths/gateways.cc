@@ -1,5 +1,7 @@
 #include "checks/paths/gateways.h"
 
+#include <strings.h>
+
 #include <utility>
 
 #include "catalog/catalog.h"
@@ -44,6 +46,11 @@ std::vector<AffectedGateway> affected_gateways(const network::Model& model, cons
                             bindings_of(gateway, model), std::move(best)});
     }
   return gateways;
+}
+
+bool redirects_by_bridge(const network::Row& port) {
+  return port.kind == &catalog::logical_router_port() &&
+         ::strcasecmp(port.option("redirect-type").c_str(), "bridged") == 0;
 }
 
 }  // namespace kiln::checks

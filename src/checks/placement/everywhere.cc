@@ -120,17 +120,13 @@ std::optional<Everywhere::Grant> Everywhere::grant(const Wish& wish, std::size_t
   }
   for (const std::string& node : participants.gateways)
     needs.push_back({{gateway_seat(node)}, node_of.at(gateway_seat(node)), true});
-  const std::optional<std::size_t> entry = layouts[layout].entry;
-  for (const std::vector<std::string>& guests : layouts[layout].entry_guests)
-    needs.push_back({guests, entry.value_or(0)});
-  const auto chosen = plan.add(needs, chassis_for(layouts[layout], participants));
-  if (!chosen) return std::nullopt;
+  const auto seated = plan.add(needs, chassis_for(layouts[layout], participants));
+  if (!seated) return std::nullopt;
   for (std::size_t at = 0; at < ends.size(); ++at) {
-    *ends[at].first = ends[at].second[(*chosen)[at]];
-    if ((*chosen)[at] != 0) granted.rigour = Rigour::any_of_class;
+    *ends[at].first = ends[at].second[seated->names[at]];
+    if (seated->names[at] != 0) granted.rigour = Rigour::any_of_class;
   }
-  for (std::size_t at = 0; at < needs.size(); ++at)
-    if (needs[at].node == entry) granted.entry = plan.seats().at(needs[at].names[(*chosen)[at]]);
+  if (const std::optional<std::size_t> entry = layouts[layout].entry) granted.entry = seated->chassis[*entry];
   return granted;
 }
 

@@ -16,7 +16,6 @@ namespace {
 /// The userspace datapath limits the passes through connection tracking on each node, so a path through more
 /// switches depends on where its tunnels are.
 constexpr std::ptrdiff_t kMostSwitchesAnywhere = 2;
-constexpr std::size_t kMostEntryGuests = 8;
 
 bool is_long(const Course& course) {
   return std::ranges::count(course.rows, &catalog::logical_switch(), &network::Row::kind) >
@@ -68,7 +67,7 @@ void Placements::add_course(const Probe& probe, const Course& course, bool with_
   if (course.hop.source_mac == kOutsideMac && !course.is_closed() && testbed_.chassis().several_may_be_up())
     for (const RouterLink& link : network.switches().at(course.hop.on).routers)
       if (link.is_distributed && std::ranges::count(course.inports, link.row) > 0)
-        found.entry_routers.insert(link.row->parent);
+        found.entrances.insert(&network.switches().at(course.hop.on));
   std::vector<const network::Row*> routers;
   for (const network::Row* const row : course.rows) {
     if (row->kind == &catalog::logical_router()) routers.push_back(row);
@@ -164,39 +163,12 @@ std::vector<std::string> Placements::candidates(const Participants& participants
   return nodes;
 }
 
-bool Placements::can_enter(const Participants& participants, const std::string& node) const {
-  for (const auto& [uuid, each] : analysis_.network.physical_switches())
-    for (const RouterLink& link : each->routers)
-      if (link.is_distributed && participants.entry_routers.contains(link.row->parent) &&
-          testbed_.chassis().suits(node, *each))
-        return true;
-  return false;
-}
-
-/// For each router of the entry, some of its ports that are no target and can run on the node.
-std::vector<std::vector<std::string>> Placements::guests_for_entry(const Participants& participants,
-                                                                   const std::string& node) const {
-  const Network& network = analysis_.network;
-  std::set<const Port*> taken(participants.targets.begin(), participants.targets.end());
-  std::vector<std::vector<std::string>> lists;
-  for (const network::Row* const router : participants.entry_routers) {
-    std::vector<std::string> labels;
-    for (const network::Link& link : network.model().links_of(*router))
-      for (const Port* const port : network.switches().at(link.on->uuid).hosts)
-        if (labels.size() < kMostEntryGuests && !port->is_local && testbed_.can_plug(*port) &&
-            can_run_on(*port, node) && taken.insert(port).second)
-          labels.push_back(port->label);
-    if (!labels.empty()) lists.push_back(std::move(labels));
-  }
-  return lists;
-}
-
 /// A target that cannot run on `target` is on the first node that suits it. Targets do not meet each other,
 /// so those on nodes of one kind without the source or a gateway share a chassis.
 Layout Placements::layout_of(const Participants& participants, const std::string& source,
                              const std::string& target, const std::vector<std::string>& nodes) const {
   Layout layout{{participants.source == nullptr ? "" : source, "", ""}};
-  if (!participants.entry_routers.empty()) layout.placement.entry_node = source;
+  if (!participants.entrances.empty()) layout.placement.entry_node = source;
   std::map<std::pair<std::string, Equipment>, std::size_t> positions;
   const auto position_of = [&](const std::string& node) {
     const Equipment equipment = testbed_.chassis().equipment_of(node);
@@ -223,14 +195,7 @@ Layout Placements::layout_of(const Participants& participants, const std::string
     put_port(*port, node);
     if (layout.placement.target_node != target) layout.placement.target_node = node;
   }
-  if (!layout.placement.entry_node.empty()) {
-    const bool is_in_use = participants.gateways.contains(source) || layout.placement.target_node == source;
-    if (!is_in_use) layout.entry_guests = guests_for_entry(participants, source);
-    if (is_in_use || !layout.entry_guests.empty())
-      layout.entry = position_of(source);
-    else
-      layout.placement.entry_node.clear();
-  }
+  if (!participants.entrances.empty()) layout.entry = position_of(source);
   layout.placement.text = text_of(layout.placement, participants.gateways);
   return layout;
 }
@@ -240,7 +205,8 @@ std::vector<Layout> Placements::layouts_of(const Participants& participants) con
   const Port* const port = participants.source;
   std::vector<std::string> sources = nodes;
   std::erase_if(sources, [&](const std::string& node) {
-    return port == nullptr ? !can_enter(participants, node) : !can_run_on(*port, node);
+    const auto suits = [&](const Switch* on) { return testbed_.chassis().suits(node, *on); };
+    return port == nullptr ? std::ranges::none_of(participants.entrances, suits) : !can_run_on(*port, node);
   });
   if (sources.empty()) sources = {nodes.front()};
   std::vector<Layout> layouts;
@@ -252,7 +218,6 @@ std::vector<Layout> Placements::layouts_of(const Participants& participants) con
       if (port != nullptr && port->is_local && !participants.targets.empty() &&
           layout.placement.target_node != source)
         continue;
-      if (!participants.entry_routers.empty() && !layout.entry && !layouts.empty()) continue;
       std::vector<Equipment> kinds;
       for (const Equipment& each : layout.nodes) kinds.push_back(each.on(participants.physnets));
       if (seen.emplace(layout.node_of, layout.entry, std::move(kinds)).second)

@@ -15,7 +15,8 @@
 /// each is on a gateway's node or not. Nodes that are equipped alike count as one kind.
 ///
 /// An outside source has no node. But every node sends with the MAC address of a distributed router port, so
-/// the physical switches may deliver the frames for it to any of them. That node is the entry.
+/// the physical switches may deliver the frames for it to any node with that physical network. That node is
+/// the entry. It need not have a guest of the check, or of the configuration.
 
 namespace kiln::checks {
 
@@ -25,8 +26,8 @@ struct Participants {
   std::vector<const Port*> targets = {};  ///< the other ports that it can get to
   std::set<std::string> gateways = {};    ///< the nodes of those that it passes
   std::set<std::string> physnets = {};
-  std::set<const network::Row*> entry_routers = {};  ///< that an outside source enters by a distributed port
-  bool has_bound_peer = false;                       ///< see network::bound_peer_of()
+  std::set<const Switch*> entrances = {};  ///< from which an outside source enters a distributed router port
+  bool has_bound_peer = false;             ///< see network::bound_peer_of()
   auto operator<=>(const Participants&) const = default;
 };
 
@@ -37,9 +38,6 @@ struct Layout {
   std::map<std::string, std::size_t> node_of = {};  ///< a position in `nodes`, by the names of Seats
   std::string obstacle = {};                        ///< a physical network that the node of an end lacks
   std::optional<std::size_t> entry = {};            ///< a position in `nodes`
-  /// A router runs on the entry only if a guest needs it there, so one port of each list must be on that
-  /// node.
-  std::vector<std::vector<std::string>> entry_guests = {};
 };
 
 class Placements {
@@ -61,9 +59,6 @@ class Placements {
   std::vector<std::string> candidates(const Participants& participants) const;
   Layout layout_of(const Participants& participants, const std::string& source, const std::string& target,
                    const std::vector<std::string>& nodes) const;
-  std::vector<std::vector<std::string>> guests_for_entry(const Participants& participants,
-                                                         const std::string& node) const;
-  bool can_enter(const Participants& participants, const std::string& node) const;
   std::vector<Layout> layouts_of(const Participants& participants) const;
 
   const Testbed& testbed_;

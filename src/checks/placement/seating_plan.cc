@@ -15,8 +15,8 @@ std::optional<int> SeatingPlan::cost_of(const std::string& name, std::size_t cha
   return may_move_ ? std::optional(3) : std::nullopt;
 }
 
-std::optional<std::vector<std::size_t>> SeatingPlan::add_on(const std::vector<Need>& needs,
-                                                            const std::vector<std::size_t>& chassis) {
+std::optional<SeatingPlan::Seated> SeatingPlan::add_on(const std::vector<Need>& needs,
+                                                       const std::vector<std::size_t>& chassis) {
   Seats taken;
   std::vector<std::size_t> chosen(needs.size());
   // A need with many names must not take the only name of another.
@@ -35,25 +35,23 @@ std::optional<std::vector<std::size_t>> SeatingPlan::add_on(const std::vector<Ne
     chosen[position] = best->second;
   }
   seats_.merge(taken);
-  return chosen;
+  return Seated{std::move(chosen), chassis};
 }
 
-std::optional<std::vector<std::size_t>> SeatingPlan::search(const std::vector<Need>& needs,
-                                                            const Choices& choices,
-                                                            std::vector<std::size_t>& chassis) {
+std::optional<SeatingPlan::Seated> SeatingPlan::search(const std::vector<Need>& needs, const Choices& choices,
+                                                       std::vector<std::size_t>& chassis) {
   if (chassis.size() == choices.size()) return add_on(needs, chassis);
   for (const std::size_t next : choices[chassis.size()]) {
     if (std::ranges::count(chassis, next) > 0) continue;
     chassis.push_back(next);
-    if (auto chosen = search(needs, choices, chassis)) return chosen;
+    if (auto seated = search(needs, choices, chassis)) return seated;
     chassis.pop_back();
   }
   return std::nullopt;
 }
 
 /// Moving gateways costs more than moving ports, so they stay unless a wish cannot do without that.
-std::optional<std::vector<std::size_t>> SeatingPlan::add(const std::vector<Need>& needs,
-                                                         const Choices& choices) {
+std::optional<SeatingPlan::Seated> SeatingPlan::add(const std::vector<Need>& needs, const Choices& choices) {
   Choices narrowed = choices;
   std::vector<std::size_t> staying;
   for (const Need& need : needs) {

@@ -23,19 +23,23 @@ class SeatingPlan {
   /// For each node, the chassis that can stand for it. No chassis stands for two.
   using Choices = std::vector<std::vector<std::size_t>>;
 
+  struct Seated {
+    std::vector<std::size_t> names;    ///< for each need, the position of the name that meets it
+    std::vector<std::size_t> chassis;  ///< for each node
+  };
+
   /// `current` must outlive this object. Without `may_move`, only the ports that it lacks get a new seat.
   SeatingPlan(const Seats& current, bool may_move) : current_(current), may_move_(may_move) {}
 
-  /// Returns for each need the position of the name that meets it, or nothing if the plan has no room.
-  std::optional<std::vector<std::size_t>> add(const std::vector<Need>& needs, const Choices& choices);
+  /// Returns nothing if the plan has no room.
+  std::optional<Seated> add(const std::vector<Need>& needs, const Choices& choices);
   const Seats& seats() const { return seats_; }
 
  private:
   std::optional<int> cost_of(const std::string& name, std::size_t chassis, const Need& need) const;
-  std::optional<std::vector<std::size_t>> add_on(const std::vector<Need>& needs,
-                                                 const std::vector<std::size_t>& chassis);
-  std::optional<std::vector<std::size_t>> search(const std::vector<Need>& needs, const Choices& choices,
-                                                 std::vector<std::size_t>& chassis);
+  std::optional<Seated> add_on(const std::vector<Need>& needs, const std::vector<std::size_t>& chassis);
+  std::optional<Seated> search(const std::vector<Need>& needs, const Choices& choices,
+                               std::vector<std::size_t>& chassis);
 
   const Seats& current_;
   bool may_move_;

@@ -52,6 +52,9 @@ class Adaptation {
     for (const auto& [uuid, row] : table_in(tables_, "BFD"))
       changes_.emplace_back(ovsdb::Delete{"BFD", ovsdb::by_uuid(uuid)});
     add_control_ports();
+    for (const Uuid& on : anchored_switches(model_))
+      for (std::size_t position = 0; position < kMostChassis; ++position)
+        add_port(anchor_port(on, position), ovsdb::by_uuid(on));
     return std::move(changes_);
   }
 
@@ -193,13 +196,15 @@ class Adaptation {
     changes_.emplace_back(ovsdb::Insert{"ACL", acl, {}, "acl"});
     changes_.emplace_back(ovsdb::Insert{
         "Logical_Switch", {{"name", kControlInterface}, {"acls", ovsdb::NamedUuid{"acl"}}}, {}, ""});
-    for (std::size_t position = 0; position < kMostChassis; ++position) {
-      const std::string id = "port" + std::to_string(position);
-      changes_.emplace_back(ovsdb::Insert{"Logical_Switch_Port", {{"name", control_port(position)}}, {}, id});
-      changes_.emplace_back(ovsdb::Mutate{"Logical_Switch",
-                                          {{"name", "==", kControlInterface}},
-                                          {{"ports", "insert", ovsdb::NamedUuid{id}}}});
-    }
+    for (std::size_t position = 0; position < kMostChassis; ++position)
+      add_port(control_port(position), {{"name", "==", kControlInterface}});
+  }
+
+  void add_port(const std::string& name, const ovsdb::Where& of_switch) {
+    const std::string id = "port" + std::to_string(changes_.size());
+    changes_.emplace_back(ovsdb::Insert{"Logical_Switch_Port", {{"name", name}}, {}, id});
+    changes_.emplace_back(
+        ovsdb::Mutate{"Logical_Switch", of_switch, {{"ports", "insert", ovsdb::NamedUuid{id}}}});
   }
 
   const ovsdb::Tables& tables_;
@@ -219,6 +224,17 @@ std::set<std::string> chassis_named_in(const ovsdb::Tables& tables) {
            {text_in(row, "chassis_name"), option_in(row, "chassis"), option_in(row, "requested-chassis")})
         for (const std::string& one : split(list, ',')) names.insert(one);
   return names;
+}
+
+std::set<Uuid> anchored_switches(const network::Model& model) {
+  std::set<Uuid> switches;
+  for (const network::Row& router : model.all(catalog::logical_router()))
+    for (const network::Link& link : model.links_of(router))
+      if (!model.localnets_of(*link.on).empty() && is_distributed(model, link)) {
+        switches.insert(link.on->uuid);
+        break;
+      }
+  return switches;
 }
 
 ovsdb::Transaction adapt_to_sandbox(const ovsdb::Tables& tables, const Chassis& chassis) {

@@ -20,6 +20,14 @@ inline std::string control_port(std::size_t position) {
 }
 inline constexpr Mac kControlMac = 0x026b696c6e02;
 
+/// Each chassis has a port without addresses on one physical network of each router that has a distributed
+/// port there. It stands for the other guests of a node, for which ovn-controller runs the router.
+inline std::string anchor_port(const Uuid& on, std::size_t position) {
+  return "kiln test anchor " + on.text() + ' ' + std::to_string(position);
+}
+/// The switches with such ports.
+std::set<Uuid> anchored_switches(const network::Model& model);
+
 /// Stands for every chassis that --down stops.
 inline constexpr const char* kStoppedChassis = "kiln-stopped";
 

@@ -164,7 +164,7 @@ Equipment Chassis::equipment_of(const std::string& node) const {
 bool Chassis::lacks_own_mac(const std::string& physnet, const std::string& except) const {
   return std::ranges::any_of(hosts_, [&](const std::string& node) {
     const Equipment equipment = equipment_of(node);
-    return node != except && !equipment.unmapped.contains(physnet) &&
+    return has_name(node) && node != except && !equipment.unmapped.contains(physnet) &&
            !equipment.with_own_mac.contains(physnet);
   });
 }

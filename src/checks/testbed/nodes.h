@@ -53,7 +53,7 @@ class Chassis {
   const std::vector<std::string>& hosts() const { return hosts_; }
   static bool has_name(const std::string& node) { return !node.starts_with("other node "); }
   Equipment equipment_of(const std::string& node) const;
-  /// True if a node other than `except` has this physical network, but no MAC address of its own there.
+  /// True if a known node other than `except` has this physical network, but no MAC address of its own there.
   bool lacks_own_mac(const std::string& physnet, const std::string& except) const;
   /// True if a guest of this switch can run there. One of a physical network needs a node that has it.
   bool suits(const std::string& node, const Switch& on) const;

@@ -7,6 +7,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "checks/packets/flow_edits.h"
+#include "checks/paths/gateways.h"
 #include "checks/paths/network.h"
 #include "checks/testbed/adapt.h"
 #include "health/exchange.h"
@@ -24,6 +25,19 @@ constexpr std::size_t kMostSingleZones = 200;
 
 ovsdb::Mutate add_settings(const TextMap& settings) {
   return {"Open_vSwitch", {}, {{"external_ids", "insert", ovsdb::Value::strings(settings)}}};
+}
+
+/// The physical networks, each with the MAC addresses of the router ports that several chassis send from.
+std::map<std::string, std::set<Mac>> physnets_of(const Network& network) {
+  std::map<std::string, std::set<Mac>> physnets;
+  for (const auto& [uuid, each] : network.physical_switches())
+    for (const Localnet& localnet : each->localnets) {
+      if (localnet.physnet.empty()) continue;
+      std::set<Mac>& macs = physnets[localnet.physnet];
+      for (const RouterLink& link : each->routers)
+        if (link.is_distributed || redirects_by_bridge(*link.row)) macs.insert(link.mac);
+    }
+  return physnets;
 }
 
 }  // namespace
@@ -61,28 +75,36 @@ Result<std::unique_ptr<SandboxChassis>> SandboxChassis::connect(
   return chassis;
 }
 
-void SandboxChassis::add_interface(const std::string& bridge, const std::string& interface, Wire::Role role) {
-  const std::string name = fmt::format("p{}", devices_.size() + 1);
-  const std::string capture = files_.directory + '/' + name + ".pcap";
-  devices_[interface] = {
-      name, files_.directory + '/' + bridge + ".mgmt", capture, role, identity_.position, &vswitchd()};
-  const ovsdb::Row row{{"name", name},
-                       {"type", "dummy"},
-                       {"mtu_request", kLargestMtu},
-                       {"options", ovsdb::Value::string_map({{"tx_pcap", capture}})}};
-  changes_.emplace_back(ovsdb::Insert{"Interface", row, {}, name + "i"});
+void SandboxChassis::add_port(const std::string& bridge, const std::string& name, ovsdb::Row interface) {
+  interface["name"] = name;
+  interface["type"] = "dummy";
+  changes_.emplace_back(ovsdb::Insert{"Interface", std::move(interface), {}, name + "i"});
   changes_.emplace_back(
       ovsdb::Insert{"Port", {{"name", name}, {"interfaces", ovsdb::NamedUuid{name + "i"}}}, {}, name});
   changes_.emplace_back(
       ovsdb::Mutate{"Bridge", {{"name", "==", bridge}}, {{"ports", "insert", ovsdb::NamedUuid{name}}}});
 }
 
-void SandboxChassis::add_own_ports(const Physnets& physnets) {
+void SandboxChassis::add_interface(const std::string& bridge, const std::string& interface, Wire::Role role) {
+  const std::string name = fmt::format("p{}", devices_.size() + 1);
+  const std::string capture = files_.directory + '/' + name + ".pcap";
+  devices_[interface] = {
+      name, files_.directory + '/' + bridge + ".mgmt", capture, role, identity_.position, &vswitchd()};
+  add_port(bridge, name,
+           {{"mtu_request", kLargestMtu}, {"options", ovsdb::Value::string_map({{"tx_pcap", capture}})}});
+}
+
+void SandboxChassis::add_own_ports(const Network& network) {
+  for (const Uuid& on : anchored_switches(network.model()))
+    add_port(
+        resources::kIntegrationBridge, fmt::format("anchor{}", changes_.size()),
+        {{"mtu_request", kLargestMtu},
+         {"external_ids", ovsdb::Value::string_map({{"iface-id", anchor_port(on, identity_.position)}})}});
   attach(kControlInterface, control_port(identity_.position));
   add_interface(resources::kIntegrationBridge, kLoopInterface, Wire::Role::loop);
   std::vector<std::string> bridges;
   std::vector<std::string> macs;
-  for (const auto& [physnet, routers] : physnets) {
+  for (const auto& [physnet, routers] : physnets_of(network)) {
     if (equipment().unmapped.contains(physnet) || physnet.find_first_of(",:") != std::string::npos) continue;
     const std::string bridge = fmt::format("physnet{}", bridges.size() + 1);
     changes_.emplace_back(
@@ -130,17 +152,17 @@ Result<bool> SandboxChassis::is_configured() {
 Result<> SandboxChassis::connect_to(Wire& wire) {
   KILN_TRY_ASSIGN(const auto rows,
                   select_rows(*database_, "Open_vSwitch", {"Interface", {}, {"name", "ofport"}}));
-  ofports_.clear();
+  std::map<std::string, std::int64_t> ofports;
   for (const ovsdb::Row& row : rows)
-    ofports_[text_in(row, "name")] = ovsdb::column(row, "ofport").as_integer().value_or(0);
+    ofports[text_in(row, "name")] = ovsdb::column(row, "ofport").as_integer().value_or(0);
   for (auto& [interface, device] : devices_) {
     if (device.ofport != 0) continue;
-    if (ofports_[device.name] <= 0)
+    if (ofports[device.name] <= 0)
       return fail(ErrorCode::failed, "the sandbox's switch did not add an interface for " + interface);
-    device.ofport = static_cast<std::uint32_t>(ofports_[device.name]);
+    device.ofport = static_cast<std::uint32_t>(ofports[device.name]);
     KILN_TRY(wire.connect(interface, device));
     if (const auto macs = router_macs_.find(interface); macs != router_macs_.end())
-      KILN_TRY(ofctl("add-flows", "-", flows_to_routers(macs->second, device.ofport), interface));
+      KILN_TRY(ofctl("add-flows", "-", flows_to_routers(macs->second), interface));
   }
   if (!output_table_) KILN_TRY(find_output_table());
   KILN_TRY(read_zones());

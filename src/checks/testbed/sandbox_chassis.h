@@ -11,6 +11,7 @@
 
 #include "base/error.h"
 #include "checks/packets/wire.h"
+#include "checks/paths/network.h"
 #include "checks/testbed/adapt.h"
 #include "checks/testbed/nodes.h"
 #include "ovsdb/client.h"
@@ -40,9 +41,6 @@ class SandboxChassis {
     Equipment equipment = {};
   };
 
-  /// The physical networks, each with the MAC addresses of its distributed router ports.
-  using Physnets = std::map<std::string, std::set<Mac>>;
-
   /// `further` is empty for the sandbox's own chassis. `ovn` must outlive the object.
   static Result<std::unique_ptr<SandboxChassis>> connect(const sandbox::Sandbox& sandbox,
                                                          std::optional<sandbox::FurtherChassis> further,
@@ -58,8 +56,8 @@ class SandboxChassis {
 
   // These take effect with commit().
 
-  /// Adds the control port, and a bridge with a link to each of these physical networks that it maps.
-  void add_own_ports(const Physnets& physnets);
+  /// Adds the control port, the anchor ports, and a bridge with a link to each physical network that it maps.
+  void add_own_ports(const Network& network);
   /// The chassis must have an underlay bridge.
   void add_underlay_port();
   /// Gives the host with this label an interface on the logical port. An empty `port` releases it.
@@ -72,8 +70,6 @@ class SandboxChassis {
   /// Connects the interfaces that are new since the last call, and edits the groups. Call it when
   /// ovn-controller has installed its flows.
   Result<> connect_to(Wire& wire);
-  /// True if ovn-controller had connected this localnet port to its bridge at the last connect_to().
-  bool has_localnet(const std::string& name) const { return ofports_.contains("patch-br-int-to-" + name); }
 
   /// Empties connection tracking.
   Result<> forget_connections();
@@ -91,6 +87,7 @@ class SandboxChassis {
   SandboxChassis(const sandbox::Sandbox& sandbox, std::optional<sandbox::FurtherChassis> further,
                  const sandbox::Installation& ovn, Identity identity);
 
+  void add_port(const std::string& bridge, const std::string& name, ovsdb::Row interface);
   void add_interface(const std::string& bridge, const std::string& interface, Wire::Role role);
   /// Runs ovs-ofctl for the bridge that has this interface.
   Result<std::string> ofctl(const std::string& command, const std::string& argument,
@@ -110,8 +107,7 @@ class SandboxChassis {
   std::set<std::uint16_t> zones_;  ///< of connection tracking, at the last connect_to()
   ovsdb::Transaction changes_;
   std::map<std::string, Wire::Device> devices_;       ///< by the name of the interface on the wire
-  std::map<std::string, std::int64_t> ofports_;       ///< by the name in Open vSwitch
-  std::map<std::string, std::set<Mac>> router_macs_;  ///< the values of Physnets, by interface
+  std::map<std::string, std::set<Mac>> router_macs_;  ///< for flows_to_routers(), by interface
   std::optional<int> output_table_;
   std::string recirculation_drops_ = "0\n";
   bool has_short_traces_ = false;

@@ -22,18 +22,6 @@ constexpr int kFirstFurtherNumber = 3;
 /// ovn-controller does not claim a port again for half a second.
 constexpr Duration kTimeToClaim = std::chrono::seconds(5);
 
-SandboxChassis::Physnets physnets_of(const Network& network) {
-  SandboxChassis::Physnets physnets;
-  for (const auto& [uuid, each] : network.physical_switches())
-    for (const Localnet& localnet : each->localnets) {
-      if (localnet.physnet.empty()) continue;
-      std::set<Mac>& macs = physnets[localnet.physnet];
-      for (const RouterLink& link : each->routers)
-        if (link.is_distributed) macs.insert(link.mac);
-    }
-  return physnets;
-}
-
 std::set<std::string> packet_marks_of(const Network& network) {
   std::set<std::string> marks;
   for (const auto& [uuid, row] : network.table("Logical_Router_Policy"))
@@ -60,7 +48,7 @@ Result<> Testbed::add_chassis(const Equipment& equipment) {
                                      kFirstFurtherNumber + static_cast<int>(position) - 1, chassis_.encap()));
   KILN_TRY_ASSIGN(auto added, SandboxChassis::connect(box(), std::move(further), options_.ovn,
                                                       {name, position, equipment}));
-  added->add_own_ports(physnets_of(network()));
+  added->add_own_ports(network());
   return join_underlay(*running_chassis_.emplace_back(std::move(added)));
 }
 
@@ -263,7 +251,8 @@ void Testbed::deliver_to(std::size_t chassis, MacTable::Conversation conversatio
   for (const auto& [uuid, each] : network().physical_switches())
     for (const RouterLink& link : each->routers)
       for (const Localnet& localnet : each->localnets)
-        if (link.is_distributed && running_chassis_[chassis]->has_localnet(localnet.port.name))
+        if (link.is_distributed &&
+            !running_chassis_[chassis]->equipment().unmapped.contains(localnet.physnet))
           wire_.macs().learn({localnet.interface, link.mac}, chassis, conversation);
 }
 
@@ -274,7 +263,7 @@ Result<> Testbed::plug(const std::set<std::string>& labels) {
         port != network().ports().end() && can_plug(port->second))
       seats_.try_emplace(label, 0);
   if (!wire_.has(kControlInterface)) {
-    running_chassis_.front()->add_own_ports(physnets_of(network()));
+    running_chassis_.front()->add_own_ports(network());
     cover_all_switches();
   }
   KILN_TRY_ASSIGN(const bool has_moved, release_moved());

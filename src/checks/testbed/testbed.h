@@ -88,7 +88,7 @@ class Testbed {
   /// their flows are installed. It leaves out unbound ports.
   Result<> plug(const std::set<std::string>& labels);
   /// The physical switches send the first frames of this conversation for each distributed router to that
-  /// chassis, if the router runs there.
+  /// chassis, if it has that physical network.
   void deliver_to(std::size_t chassis, MacTable::Conversation conversation);
   /// How often plug() has moved something. The routers then forget their neighbours, and so should the hosts.
   int moves() const { return moves_; }

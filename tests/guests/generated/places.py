@@ -2,7 +2,7 @@
 import json
 import random
 
-from .claims import ports, translations
+from .claims import ports
 from .networks import NODES
 
 
@@ -19,16 +19,10 @@ def some_placements(configuration, seed):
     return [with_fixed_nodes(places, configuration) for places in (spread, together)]
 
 
-def receivers(configuration, probe):
-    """The ports that a probe is for."""
-    backends = {address for outer, _, _, inner in translations(configuration) if outer == probe["to_address"] for address, _ in inner}
-    return {probe["to"], *(name for name, port in ports(configuration).items() if backends & set(port["ip"]))}
-
-
 def places_of_failure(configuration, check, result):
     """Returns the placements in which kiln says that a check is false, each with the node at which a request from outside enters.
 
-    All ports but the source are where the target is. With an entry, all but the target are there, so that it has the router.
+    All ports but the source are where the target is.
     """
     routers = json.dumps(configuration.get("routers", {}))
     found = []
@@ -39,8 +33,7 @@ def places_of_failure(configuration, check, result):
             free = [node for node in reversed(NODES) if node not in named and f'"{node}"' not in routers]
             unnamed = dict(zip(sorted({node for node in named if node and node not in NODES}), free + list(NODES), strict=False))
             source, target = (unnamed.get(node, node) for node in named)
-            senders = set(ports(configuration)) - receivers(configuration, probe) if entry else {probe["from"]}
-            places = {name: source if name in senders else target or source for name in ports(configuration)}
+            places = {name: source if name == probe["from"] else target or source for name in ports(configuration)}
             case = (with_fixed_nodes(places, configuration), entry and source)
             if placement["verdict"] not in (check["expect"], "unknown") and any(named) and case not in found:
                 found.append(case)

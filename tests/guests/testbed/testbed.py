@@ -203,21 +203,26 @@ class Testbed:
 
     @contextmanager
     def delivering_to(self, node, switch):
-        """The physical switches deliver the frames for the routers of a VLAN to this node, as they do while it keeps sending.
-
-        A node that does not run these routers cannot send for them, so nothing changes then.
-        """
-        chassis, localnet = self.chassis[node], self.port(f"{switch}-localnet")
-        physnet, patch = localnet["options"]["network_name"], f"patch-{switch}-localnet-to-br-int"
+        """The physical switches deliver the frames for the routers of a VLAN to this node, as if a guest there kept sending."""
+        chassis, localnet, guest = self.chassis[node], self.port(f"{switch}-localnet"), f"{switch}-sender"
+        physnet, vlan = localnet["options"]["network_name"], localnet["tag"] or 0
         ports = set(as_list(next(row for row in self.rows("Logical_Switch") if row["name"] == switch)["ports"]))
         peers = {row["options"].get("router-port") for row in self.rows("Logical_Switch_Port") if row["_uuid"] in ports}
         macs = [row["mac"] for row in self.rows("Logical_Router_Port") if row["name"] in peers]
-        bridge = chassis.run("ovs-vsctl", "port-to-br", patch, check=False).stdout.strip()
-        places = [(chassis, bridge, patch), (self.fabric, self.fabric.bridges[physnet], self.fabric.trunks[chassis, physnet])]
         with ExitStack() as undo:
-            for (host, on, port), mac in itertools.product(places if bridge else [], macs):
-                host.run("ovs-appctl", "fdb/add", on, port, localnet["tag"] or 0, mac)
-                undo.callback(host.run, "ovs-appctl", "fdb/del", on, localnet["tag"] or 0, mac, check=False)
+            undo.callback(self.settle)
+            self.nbctl("lsp-add", switch, guest)
+            undo.callback(self.nbctl, "lsp-del", guest)
+            interface = f"vlan{vlan}"
+            chassis.vsctl("add-port", "br-int", interface, "--", "set", "Interface", interface, "type=internal", f"external_ids:iface-id={guest}")
+            undo.callback(chassis.vsctl, "del-port", interface)
+            patch = f"patch-{switch}-localnet-to-br-int"
+            chassis.vsctl("wait-until", "Interface", patch, "ofport>0")
+            places = [(chassis, chassis.vsctl("port-to-br", patch).strip(), patch),
+                      (self.fabric, self.fabric.bridges[physnet], self.fabric.trunks[chassis, physnet])]
+            for (host, bridge, port), mac in itertools.product(places, macs):
+                host.run("ovs-appctl", "fdb/add", bridge, port, vlan, mac)
+                undo.callback(host.run, "ovs-appctl", "fdb/del", bridge, vlan, mac, check=False)
             self.settle()
             yield
 
