@@ -53,7 +53,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   KILN_ASSERT(text.ends_with(inner));
   kiln::check_frame(text);
   kiln::check_frame(inner);
-  kiln::check_flows(looped_patch_flows(text, 65, "loop"), kLoopCookie);
+  kiln::check_flows(looped_patch_flows(text, 65, 2), kLoopCookie);
   kiln::check_flows(flows_without_lookup(text), kLookupCookie);
   KILN_ASSERT(groups_with_own_hash(text).empty() || text.contains(",type=select"));
   kiln::check_answers(text);

@@ -1,9 +1,8 @@
 #include "checks/paths/gateways.h"
 
-#include <strings.h>
-
 #include <utility>
 
+#include "base/lower_case.h"
 #include "catalog/catalog.h"
 
 namespace kiln::checks {
@@ -50,7 +49,7 @@ std::vector<AffectedGateway> affected_gateways(const network::Model& model, cons
 
 bool redirects_by_bridge(const network::Row& port) {
   return port.kind == &catalog::logical_router_port() &&
-         ::strcasecmp(port.option("redirect-type").c_str(), "bridged") == 0;
+         lower_case(port.option("redirect-type")) == "bridged";
 }
 
 }  // namespace kiln::checks
