@@ -3,8 +3,8 @@ kiln_layer(checks RANK 9
     compare/changed_paths.cc compare/comparison_plan.cc compare/correspondence.cc compare/end_classes.cc
     compare/pair_paths.cc compare/reachability.cc compare/reachability_groups.cc compare/uncompared.cc
     packets/ends.cc packets/examiner.cc packets/flow_edits.cc packets/host_setup.cc packets/hosts.cc
-    packets/mac_table.cc packets/monitors.cc packets/one_sided.cc packets/openflow.cc packets/prober.cc
-    packets/rounds.cc packets/setup_messages.cc packets/traced_packet.cc packets/wire.cc
+    packets/mac_table.cc packets/monitors.cc packets/one_sided.cc packets/openflow.cc packets/outcomes.cc
+    packets/prober.cc packets/rounds.cc packets/setup_messages.cc packets/traced_packet.cc packets/wire.cc
     paths/contested_backends.cc paths/dns_responder.cc paths/explain.cc paths/failover.cc paths/first_hop.cc
     paths/forwarding.cc paths/gateways.cc paths/matcher.cc paths/network.cc paths/passages.cc
     paths/resolution.cc paths/rules.cc paths/uncertain_replies.cc paths/walk.cc
