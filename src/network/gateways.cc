@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "base/lower_case.h"
 #include "catalog/catalog.h"
 #include "network/filters.h"
 #include "network/ports.h"
@@ -100,11 +101,16 @@ std::set<Prefix> networks_behind(const Model& model, const Row& router) {
   return networks;
 }
 
-bool is_distributed(const Model& model, const Link& link) {
-  return link.router().option("chassis").empty() && !is_gateway_port(model, *link.router_port) &&
+bool redirects_by_bridge(const Row& port) {
+  return port.kind == &catalog::logical_router_port() &&
+         lower_case(port.option("redirect-type")) == "bridged";
+}
+
+bool is_distributed(const Model& model, const Row& port) {
+  return port.parent->option("chassis").empty() && !is_gateway_port(model, port) &&
          // OVN ignores this option unless the router has exactly one gateway port.
-         (link.router_port->option("reside-on-redirect-chassis") != "true" ||
-          gateways_of(model, link.router()).size() != 1);
+         (port.option("reside-on-redirect-chassis") != "true" ||
+          gateways_of(model, *port.parent).size() != 1);
 }
 
 std::map<const Row*, const Row*> switches_that_track_one_way(const Model& model) {
@@ -114,7 +120,7 @@ std::map<const Row*, const Row*> switches_that_track_one_way(const Model& model)
     if (!model.localnets_of(on).empty() && !model.load_balancers_of(on).empty() &&
         std::ranges::any_of(model.children(on, catalog::logical_switch_port()), is_guest))
       for (const Link& link : model.links_of(on))
-        if (is_distributed(model, link)) found.emplace(&on, &link.router());
+        if (is_distributed(model, *link.router_port)) found.emplace(&on, &link.router());
   if (found.empty() || model.global_option("use_ct_inv_match") == "false") return {};
   const auto acls = acls_by_switch(model);
   std::erase_if(found,

@@ -64,8 +64,10 @@ std::set<std::string> inner_switches(const Model& model, const Row& router);
 /// The networks of a router's ports, except its links to peers and to the outside.
 std::set<Prefix> networks_behind(const Model& model, const Row& router);
 
-/// True if each node routes over this link for its own guests.
-bool is_distributed(const Model& model, const Link& link);
+/// True if other chassis send the traffic of this gateway port to its chassis over the physical network.
+bool redirects_by_bridge(const Row& port);
+/// True if each node routes over this router port for its own guests.
+bool is_distributed(const Model& model, const Row& port);
 /// A switch with a load balancer tracks the connections on its physical network, and one with ACLs drops the
 /// invalid ones. If each node routes its own packets onto that network, it sees only one direction of them.
 /// Returns those switches with guests, each with such a router.

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "base/lower_case.h"
 #include "catalog/catalog.h"
 
 namespace kiln::checks {
@@ -45,11 +44,6 @@ std::vector<AffectedGateway> affected_gateways(const network::Model& model, cons
                             bindings_of(gateway, model), std::move(best)});
     }
   return gateways;
-}
-
-bool redirects_by_bridge(const network::Row& port) {
-  return port.kind == &catalog::logical_router_port() &&
-         lower_case(port.option("redirect-type")) == "bridged";
 }
 
 }  // namespace kiln::checks

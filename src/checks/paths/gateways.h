@@ -43,7 +43,4 @@ struct AffectedGateway {
 
 std::vector<AffectedGateway> affected_gateways(const network::Model& model, const Chassis& chassis);
 
-/// True if other chassis send the traffic of this gateway port to its chassis over the physical network.
-bool redirects_by_bridge(const network::Row& port);
-
 }  // namespace kiln::checks

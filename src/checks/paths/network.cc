@@ -114,7 +114,7 @@ void Network::read_links(const network::Row& row, const std::map<Uuid, std::set<
     const network::PortAddress own = addresses_of(*link.router_port).front();
     RouterLink& router = added.routers.emplace_back(RouterLink{
         link.router().uuid, own.mac.value_or(0), own.ips, link.router_port, as_port(*link.switch_port)});
-    router.is_distributed = is_distributed(model_, link);
+    router.is_distributed = is_distributed(model_, *link.router_port);
     for (const Prefix& network : own.ips)
       router.port.addresses.push_back({network.address, router.mac, network});
   }

@@ -372,14 +372,6 @@ class Forwarding::Walk {
     active_.erase(place);
   }
 
-  /// True if the packets that enter a router by this port may be on another chassis than its gateway.
-  bool is_distributed(const network::Row& inport) const {
-    const auto is_gateway = [&](const network::Row& port) { return network::is_gateway_port(model_, port); };
-    return inport.parent->option("chassis").empty() && !is_gateway(inport) &&
-           inport.option("reside-on-redirect-chassis") != "true" &&
-           std::ranges::any_of(model_.children(*inport.parent, catalog::logical_router_port()), is_gateway);
-  }
-
   /// Other chassis route a request for a router's VIP as it is. It comes back to the gateway if the VIP is a
   /// NAT address, and may do so through a next hop. On a link, only a port with that address answers the ARP.
   void pass_gateway_balancer(const network::Row& router, const network::Row* inport, const State& state) {
@@ -395,7 +387,7 @@ class Forwarding::Walk {
     const auto vip = std::ranges::find_if(vips, [&](const Translation* each) {
       return !each->is_nat() && each->datapaths().contains(router.uuid) && !is_translated_by_switch(each);
     });
-    if (vip == vips.end() || !is_distributed(*inport)) return;
+    if (vip == vips.end() || !is_distributed(model_, *inport) || gateways_of(model_, router).empty()) return;
     State passed = state;
     passed.has_passed_balancer = true;
     const Ip& ip = state.destination.ip;

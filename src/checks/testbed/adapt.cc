@@ -230,7 +230,7 @@ std::set<Uuid> anchored_switches(const network::Model& model) {
   std::set<Uuid> switches;
   for (const network::Row& router : model.all(catalog::logical_router()))
     for (const network::Link& link : model.links_of(router))
-      if (!model.localnets_of(*link.on).empty() && is_distributed(model, link)) {
+      if (!model.localnets_of(*link.on).empty() && is_distributed(model, *link.router_port)) {
         switches.insert(link.on->uuid);
         break;
       }

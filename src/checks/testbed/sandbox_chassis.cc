@@ -7,10 +7,10 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "checks/packets/flow_edits.h"
-#include "checks/paths/gateways.h"
 #include "checks/paths/network.h"
 #include "checks/testbed/adapt.h"
 #include "health/exchange.h"
+#include "network/gateways.h"
 #include "resources/ovs/rows.h"
 #include "sandbox/underlay.h"
 #include "transport/process.h"
@@ -20,7 +20,7 @@ namespace {
 
 constexpr const char* kLoopInterface = "kiln test loop";
 constexpr int kLargestMtu = 16000;
-/// Flushing all 65,536 zones at once costs as much as flushing about this many one by one.
+/// Above this estimate, it is faster to flush all 65,536 zones at once than the used ones one by one.
 constexpr std::size_t kMostSingleZones = 200;
 
 ovsdb::Mutate add_settings(const TextMap& settings) {

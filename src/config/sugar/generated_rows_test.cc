@@ -128,6 +128,31 @@ TEST(RouterDefaults, a_private_vip_is_not_announced) {
   EXPECT_EQ(option("10.0.9.80", "exclude-lb-vips-from-garp"), "true");
 }
 
+TEST(RoutedVlan, uses_a_tunnel_unless_ovn_keeps_its_traffic_on_the_physical_network) {
+  const auto slugs = [](const std::string& resides, const std::string& redirects,
+                        const std::string& rest = "") {
+    return slugs_of(R"(
+switches.v = { physnet = 'public', vlan = 5, ports.p.addresses = ['02:00:00:00:00:09 10.0.1.9'] }
+switches.up.physnet = 'public'
+switches.other.physnet = 'other'
+[routers.r.ports]
+v.switch = 'v'
+v.networks = ['10.0.1.1/24']
+up.switch = 'up'
+up.networks = ['203.0.113.2/24']
+up.gateway-chassis.g = { chassis-name = 'g', priority = 1 }
+v.options.reside-on-redirect-chassis = ')" +
+                    resides + "'\nup.options.redirect-type = '" + redirects + "'\n" + rest);
+  };
+  EXPECT_THAT(slugs("false", "overlay"), ElementsAre("depends-on-node"));
+  EXPECT_THAT(slugs("false", "Bridged"), IsEmpty());
+  EXPECT_THAT(slugs("true", "overlay"), IsEmpty());
+  EXPECT_THAT(slugs("true", "overlay",
+                    "other = { switch = 'other', networks = ['192.0.2.2/24'], "
+                    "gateway-chassis.g = { chassis-name = 'g', priority = 1 } }"),
+              ElementsAre("depends-on-node"));
+}
+
 TEST(RouterDefaults, only_a_gateway_on_the_physical_network_routes_for_it) {
   EXPECT_EQ(option_of(with_uplink("switches.a.physnet = 'public'\nswitches.a.vlan = 5"),
                       catalog::logical_router_port(), "r/a", "reside-on-redirect-chassis"),

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/lower_case.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "network/address_owners.h"
@@ -51,7 +52,7 @@ const std::map<const RowKind*, std::vector<SteeringOption>>& steering_options() 
            return number_in<int>(value).value_or(kLeastIpv6Mtu) < kLeastIpv6Mtu;
          }},
         {"redirect-type", "sends its traffic to the gateway over the physical network",
-         [](const std::string& value) { return value == "bridged"; }},
+         [](const std::string& value) { return lower_case(value) == "bridged"; }},
         {"requested-chassis", "binds it only on that chassis"},
         {"reside-on-redirect-chassis", "routes its traffic only on the gateway chassis"},
         {"route_table", "looks up the routes of its traffic in that table"}}},

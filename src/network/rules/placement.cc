@@ -177,10 +177,10 @@ class NodeDependence {
     for (const Link& link : model_.links_of(on)) {
       const auto takes_tunnel = [&](const Gateway& gateway) {
         return gateway.port != nullptr && gateway.port != link.router_port &&
-               gateway.port->option("redirect-type") != "bridged" &&
+               !redirects_by_bridge(*gateway.port) &&
                number_in<int>(gateway.port->option("gateway_mtu")).value_or(kEthernetMtu) > kTunnelMtu;
       };
-      if (!is_distributed(model_, link) ||
+      if (!is_distributed(model_, *link.router_port) ||
           std::ranges::none_of(gateways_of(model_, link.router()), takes_tunnel))
         continue;
       SwitchHosts hosts(model_, on);
