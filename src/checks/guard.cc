@@ -185,7 +185,7 @@ class CheckGuard {
     KILN_TRY_ASSIGN(const std::vector<Outcome> outcomes, live.decide(probes));
     for (std::size_t at = 0; at < probes.size(); ++at) {
       if (!check.is_expected({probes[at], outcomes[at]}) ||
-          (outcomes[at].proviso != nullptr && check.traffic.expects_allow()))
+          (outcomes[at].proviso && check.traffic.expects_allow()))
         continue;
       std::vector<std::string> options;
       for (const End* end : {&probes[at].from, &probes[at].to})

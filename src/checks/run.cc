@@ -77,7 +77,17 @@ void show_working_placements(CheckResult& check) {
     if (const auto working = outcome.working; working && !check.traffic.expects_allow()) {
       outcome = *working;
       outcome.verdict = Verdict::partial;
+      judge_proviso(check.traffic, outcome);
     }
+}
+
+void note_entry_nodes(CheckResult& check) {
+  const auto has_entry = [](const Placement& placement) { return !placement.entry_node.empty(); };
+  for (const ProbeResult& result : check.probes)
+    if (!check.is_expected(result) && std::ranges::any_of(result.outcome.placements, has_entry))
+      add_once(
+          check.notes,
+          "every node routes the source's network, so the physical switches may deliver its request to any");
 }
 
 /// Without router advertisements, a guest does not ask for its IPv6 address.
@@ -103,7 +113,8 @@ void add_results(std::span<Examination> results, const Forwarding& forwarding, C
     judge_proviso(check.traffic, check.probes[at].outcome);
     if (!check.is_expected(check.probes[at])) continue;
     add_once(check.problems, std::move(results[at].problem));
-    std::ranges::move(results[at].variants, std::back_inserter(check.probes));
+    for (ProbeResult& variant : results[at].variants)
+      judge_proviso(check.traffic, check.probes.emplace_back(std::move(variant)).outcome);
   }
   for (const auto& [probe, outcome] : check.probes) {
     for (const Sent& sent : outcome.attempts) check.ports.insert(sent.receiver);
@@ -114,6 +125,7 @@ void add_results(std::span<Examination> results, const Forwarding& forwarding, C
   note_assumed_routes(forwarding.network(), check);
   note_static_addresses(forwarding.network(), check);
   note_path_mtu(check);
+  note_entry_nodes(check);
 }
 
 }  // namespace
@@ -128,7 +140,9 @@ void explain_dns_exemption(const Testbed& testbed, const Forwarding& forwarding,
 }
 
 void judge_proviso(const TrafficSpec& traffic, Outcome& outcome) {
-  if (outcome.proviso == nullptr || outcome.verdict != Verdict::allow) return;
+  if (!outcome.proviso) return;
+  if (outcome.verdict == Verdict::partial) outcome.reason += "; besides, " + outcome.proviso->reason;
+  if (outcome.verdict != Verdict::allow) return;
   outcome.reason = outcome.proviso->reason;
   if (traffic.expects_allow()) outcome.verdict = Verdict::unknown;
 }

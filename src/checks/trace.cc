@@ -58,6 +58,7 @@ Result<Trace> trace(const std::string& from, const std::string& to, const Servic
     explain_dns_exemption(testbed, plan->analysis().forwarding, shown);
     if (at > 0 || !result.outcome.working) continue;
     ProbeResult& working = result.others.emplace_back(ProbeResult{first, *result.outcome.working});
+    judge_proviso({}, working.outcome);
     KILN_TRY(examiner.explain(first, working.outcome));
   }
   return result;

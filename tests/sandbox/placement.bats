@@ -173,6 +173,27 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   shows "it works only if a physical router is on the network of switch v"
 }
 
+@test "a denial fails if only the absence of a physical router on a routed VLAN would make it hold" {
+  gateway
+  vlan 'router = "r", mtu = 1400'
+  add 'checks = [{ from = "198.51.100.7", to = "a/a1", icmp = true }, { from = "198.51.100.7", to = "a/a1", icmp = true, expect = "deny" },' \
+    '  { from = "198.51.100.7", to = "a/a1", tcp = 22 }]'
+  run -1 kiln test --json-into result.json
+  [ "$(jq -c '[.checks[].result]' result.json)" = '["undecided","failed","failed"]' ]
+  local proviso="it works only if a physical router is on the network of switch v"
+  shows "undecided: $proviso*allowed: $proviso*partly allowed: *the data came from 203.0.113.2*$proviso"
+}
+
+@test "a source port that gets through only by a physical router on a routed VLAN leaves an allowance undecided" {
+  add "${uplink/sandbox/n1}" 'switches.v = { physnet = "public", vlan = 110, subnet = "198.19.0.0/24", mtu = 1400, router = "q", ports.v1 = {} }' \
+    'routers.q.uplink = [{ physnet = "public", vlan = 30, address = "198.18.30.3/24", gateway = "198.18.30.1", nodes = ["n1"], inbound = ["198.19.0.0/24"] }]'
+  check 198.51.100.7 v/v1 allow
+  run -0 kiln test
+  add 'routers.q.policies.some = { priority = 500, action = "drop", match = "ip4.src == 198.51.100.7 && tcp.src == 50000" }'
+  run -1 kiln test
+  shows "50000*undecided*only if a physical router is on the network of switch v"
+}
+
 # bats test_tags=each-release
 @test "a host on a routed VLAN may enter the router at every node, also where the configuration has no guest" {
   gateway
@@ -182,6 +203,7 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   for release in "${releases[@]}"; do
     run -1 kiln test --ovn "$release" --json-into result.json
     shows "partly allowed: with the request entering at a node without a gateway"
+    shows "every node routes the source's network"
     [ "$(jq -c '[.checks[].result]' result.json)" = '["failed","passed"]' ]
     [ "$(jq -r '[.checks[0].probes[0].placements[] | "\(.entry_node):\(.verdict)"] | unique | join(", ")' result.json)" = \
       "n1:deny, other node 1:partial" ]

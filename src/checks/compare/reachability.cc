@@ -63,10 +63,11 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
     return with(Access::some, "depending on the nodes of the ends");
   }
   if (outcome.verdict == Verdict::partial) return with(Access::some, "for some backends or paths");
-  if (outcome.verdict == Verdict::allow && outcome.proviso != nullptr)
-    return with(Access::some, outcome.proviso->in_short);
+  if (outcome.verdict == Verdict::allow && outcome.proviso)
+    return with(Access::some, std::string(outcome.proviso->in_short));
   for (const auto& [probe, varied] : result.variants) {
-    if (varied.verdict == outcome.verdict || varied.verdict == Verdict::unknown) continue;
+    const bool has_proviso = varied.verdict == Verdict::allow && varied.proviso;
+    if ((varied.verdict == outcome.verdict && !has_proviso) || varied.verdict == Verdict::unknown) continue;
     const auto fields = probe.header.unusual(probe.service.protocol);
     return with(Access::some, fmt::format("depending on {}", fields.front().first));
   }

@@ -122,10 +122,13 @@ void Hosts::answer(const std::string& interface, const Port* port, const Frame& 
               .payload = frame.payload.empty() ? "" : empty_dns_answer(frame.payload)};
   const FirstHop back{interface, frame.vlan, frame.destination_mac, router_behind(interface, frame)};
   if (port == nullptr) {
-    attempt.is_untranslated = !network_.ports().contains(interface) &&
-                              frame.source == conversation.request.source && frame.source.is_private() &&
-                              !frame.destination.is_private() &&
-                              network_.needs_route_back(*back.mac, frame.source, frame.destination);
+    if (!network_.ports().contains(interface) && frame.source == conversation.request.source &&
+        frame.source.is_private() && !frame.destination.is_private() &&
+        network_.needs_route_back(*back.mac, frame.source, frame.destination))
+      attempt.proviso = {
+          "the request left OVN with a private source address, so a reply needs SNAT or a route outside of "
+          "OVN",
+          "without SNAT, the reply needs a route outside of OVN"};
     return send({back, std::move(reply)}, conversation);
   }
   const std::vector<FirstHop> hops =

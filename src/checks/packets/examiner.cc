@@ -131,9 +131,8 @@ Result<std::vector<Examination>> Examiner::decide_with_variants(
   for (std::size_t at = 0; at < probes.size(); ++at) {
     Examination& result = results.emplace_back(Examination{{probes[at], std::move(outcomes[at])}});
     const Verdict verdict = result.outcome.verdict;
-    if (probes[at].exchange != Exchange::connection ||
-        (verdict != Verdict::allow && verdict != Verdict::deny))
-      continue;
+    const bool may_pass = verdict == Verdict::deny || (verdict == Verdict::allow && !result.outcome.proviso);
+    if (probes[at].exchange != Exchange::connection || !may_pass) continue;
     Variation variation = verdict == Verdict::allow ? variants_.of_allowed(probes[at], result.outcome)
                                                     : variants_.of_denied(probes[at], result.outcome);
     for (const Probe& probe :

@@ -33,12 +33,12 @@ struct Attempt : Sent {
   std::string reason = {};
   std::string answer = {};
   bool is_undecided = false;
-  std::string doubt = {};       ///< why the attempt is undecided if it succeeds
+  std::string doubt = {};  ///< why the attempt is undecided if it succeeds
+  std::optional<Proviso> proviso = {};
   std::string assumption = {};  ///< see Outcome::assumptions
   /// It failed, and something besides the loss shows why: a refusal, or its arrival at another host.
   bool is_explained = false;
-  bool is_elsewhere = false;  ///< the request reached another host than the target
-  bool is_untranslated = false;
+  bool is_elsewhere = false;        ///< the request reached another host than the target
   bool is_unresolved = false;       ///< a router asked a link for the request's own destination
   std::string other_receiver = {};  ///< with `is_elsewhere`
 

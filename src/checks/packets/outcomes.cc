@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
@@ -16,9 +17,18 @@
 namespace kiln::checks {
 namespace {
 
+/// How much is known about an attempt that has succeeded, the best case first.
+enum class Certainty : std::uint8_t { certain, has_proviso, doubted };
+
+Certainty certainty_of(const Attempt& attempt) {
+  if (attempt.is_undecided) return Certainty::doubted;
+  return attempt.proviso ? Certainty::has_proviso : Certainty::certain;
+}
+
 Outcome outcome_of(const Attempt& attempt, Verdict verdict) {
   const Sent& sent = attempt;
-  return {sent, verdict, attempt.reason, attempt.is_untranslated ? &kUntranslated : nullptr, attempt.answer};
+  return {sent, verdict, attempt.reason, verdict == Verdict::deny ? std::nullopt : attempt.proviso,
+          attempt.answer};
 }
 
 }  // namespace
@@ -49,20 +59,20 @@ Outcome Prober::combine(const Trial& trial) {
     return outcome;
   };
   // One first hop of an outside host is enough, if it works entirely.
-  const auto on_working_way = [&](bool may_be_doubted) -> const Attempt* {
-    const auto is_good = [&](const Attempt& one) {
-      return one.succeeded() && (may_be_doubted || !one.is_undecided);
+  const auto on_working_way = [&](Certainty least) -> const Attempt* {
+    const auto certainty = [&](const Attempt& one) {
+      return trial.ways[one.first_hop].doubt.empty() ? certainty_of(one) : Certainty::doubted;
     };
     for (const Attempt& good : attempts)
-      if (is_good(good) && !good.hop.is_arbitrary &&
-          (may_be_doubted || trial.ways[good.first_hop].doubt.empty()) &&
+      if (good.succeeded() && certainty(good) == least && !good.hop.is_arbitrary &&
           std::ranges::all_of(attempts, [&](const Attempt& other) {
-            return other.first_hop != good.first_hop || is_good(other);
+            return other.first_hop != good.first_hop || (other.succeeded() && certainty(other) <= least);
           }))
         return &good;
     return nullptr;
   };
-  if (const Attempt* const good = on_working_way(false)) return outcome_of(*good, Verdict::allow);
+  for (const Certainty least : {Certainty::certain, Certainty::has_proviso})
+    if (const Attempt* const good = on_working_way(least)) return outcome_of(*good, Verdict::allow);
   std::optional<Outcome> partial;
   for (const Attempt& good : attempts) {
     // Once the source has its SYN-ACK, its connect() succeeds, so the connection is not denied.
@@ -74,9 +84,10 @@ Outcome Prober::combine(const Trial& trial) {
              (!other.is_elsewhere || &other == &good) && !(ignores_others && other.reached < Reached::target);
     });
     if (bad == attempts.end()) {
-      const auto doubted = std::ranges::find_if(
-          attempts, [&](const Attempt& other) { return other.succeeded() && other.is_undecided; });
-      return with_doubt(doubted == attempts.end() ? good : *doubted, Verdict::allow);
+      const Attempt* weakest = &good;
+      for (const Attempt& other : attempts)
+        if (other.succeeded() && certainty_of(other) > certainty_of(*weakest)) weakest = &other;
+      return with_doubt(*weakest, Verdict::allow);
     }
     const Attempt& shown = good.succeeded() ? *bad : good;
     partial = outcome_of(shown, shown.is_undecided ? Verdict::unknown : Verdict::partial);
@@ -91,7 +102,7 @@ Outcome Prober::combine(const Trial& trial) {
     break;
   }
   if (partial) {
-    const Attempt* const good = on_working_way(true);
+    const Attempt* const good = on_working_way(Certainty::doubted);
     return good == nullptr ? *partial : with_doubt(*good, Verdict::allow);
   }
   if (const auto open = std::ranges::find_if(attempts, &Attempt::is_undecided); open != attempts.end())

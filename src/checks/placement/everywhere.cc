@@ -13,9 +13,13 @@ namespace kiln::checks {
 namespace {
 
 constexpr std::size_t kMostStandIns = 8;
+/// The sandbox's chassis monitor all rows. A node sees the ports of a bound router only by chance otherwise.
+constexpr const char* kBoundPeer =
+    "it passes a peering with a router that `options.chassis` binds to one node, which other nodes may not "
+    "forward to; join the routers with a switch, or use an `uplink`";
 
 auto summary_of(const Outcome& outcome) {
-  return std::tuple(outcome.verdict, outcome.reached >= Reached::target, outcome.proviso);
+  return std::tuple(outcome.verdict, outcome.reached >= Reached::target, outcome.proviso.has_value());
 }
 
 /// Only a placement on one node shows that a connection through such a peering works somewhere.
@@ -23,13 +27,14 @@ void doubt_bound_peer(const Placements::Entry& entry, Outcome& outcome) {
   const auto has_other_node = [](const Layout& layout) { return layout.nodes.size() > 1; };
   if (!entry.first.has_bound_peer || std::ranges::none_of(entry.second, has_other_node)) return;
   if (outcome.verdict == Verdict::unknown) {
-    outcome.reason = fmt::format("{} ({})", kBoundPeer.reason, outcome.reason);
+    outcome.reason = fmt::format("{} ({})", kBoundPeer, outcome.reason);
   } else if (outcome.verdict != Verdict::deny && std::ranges::all_of(entry.second, has_other_node)) {
     outcome.verdict = Verdict::unknown;
-    outcome.reason = kBoundPeer.reason;
+    outcome.reason = kBoundPeer;
     outcome.working.reset();
   } else if (outcome.verdict == Verdict::allow) {
-    outcome.proviso = &kBoundPeer;
+    outcome.proviso = {kBoundPeer,
+                       "only the node of a peer with `options.chassis` is certain to forward to it"};
     outcome.placements.clear();
     for (const Layout& layout : entry.second)
       outcome.placements.emplace_back(layout.placement).verdict =
@@ -182,13 +187,16 @@ Outcome Everywhere::combine(std::vector<Trial> trials, const std::vector<Layout>
   std::ranges::stable_sort(trials, {}, &Trial::layout);
   trials.erase(std::ranges::unique(trials, {}, &Trial::layout).begin(), trials.end());
   const auto verdict_of = [](const Trial& trial) { return trial.outcome.verdict; };
-  const auto works = std::ranges::find(trials, Verdict::allow, verdict_of);
+  auto works = std::ranges::find_if(trials, [&](const Trial& trial) {
+    return verdict_of(trial) == Verdict::allow && !trial.outcome.proviso;
+  });
+  if (works == trials.end()) works = std::ranges::find(trials, Verdict::allow, verdict_of);
   const bool is_mixed = works != trials.end() && std::ranges::count(trials, Verdict::deny, verdict_of) > 0;
   // The most telling trial is the one that keeps both `allow` and `deny` from passing, or that got farthest.
   const Trial& shown = *std::ranges::max_element(trials, {}, [&](const Trial& trial) {
     const Verdict verdict = trial.outcome.verdict;
     return std::tuple(verdict == Verdict::partial || (is_mixed && verdict == Verdict::deny),
-                      verdict == Verdict::unknown, trial.outcome.proviso != nullptr, trial.outcome.reached);
+                      verdict == Verdict::unknown, trial.outcome.proviso.has_value(), trial.outcome.reached);
   });
   Outcome outcome = shown.outcome;
   outcome.assumptions = std::move(assumptions);
@@ -204,6 +212,7 @@ Outcome Everywhere::combine(std::vector<Trial> trials, const std::vector<Layout>
     working.placements = outcome.placements;
     working.reason =
         fmt::format("it is denied with {}, but allowed with {}", text, layouts[works->layout].placement.text);
+    outcome.proviso = working.proviso;
     outcome.working = std::make_shared<const Outcome>(std::move(working));
   }
   if (outcome.verdict == Verdict::deny) outcome.verdict = Verdict::partial;

@@ -173,23 +173,17 @@ struct Sent {
 
 /// Why a connection that works in the sandbox may not work on the nodes. Neither `allow` nor `deny` passes.
 struct Proviso {
-  const char* reason;
-  const char* in_short;
+  std::string reason;
+  std::string_view in_short;
+
+  bool operator==(const Proviso&) const = default;
 };
-inline constexpr Proviso kUntranslated{
-    "the request left OVN with a private source address, so a reply needs SNAT or a route outside of OVN",
-    "without SNAT, the reply needs a route outside of OVN"};
-/// The sandbox's chassis monitor all rows. A node sees the ports of a bound router only by chance otherwise.
-inline constexpr Proviso kBoundPeer{
-    "it passes a peering with a router that `options.chassis` binds to one node, which other nodes may not "
-    "forward to; join the routers with a switch, or use an `uplink`",
-    "only the node of a peer with `options.chassis` is certain to forward to it"};
 
 /// The base is the attempt that settled the verdict.
 struct Outcome : Sent {
   Verdict verdict = Verdict::unknown;
   std::string reason = {};  ///< what was seen; "" for a plain `allow`
-  const Proviso* proviso = nullptr;
+  std::optional<Proviso> proviso = {};
   std::string answer = {};          ///< the payload of the reply, unless the probe is a connection
   std::optional<Path> path = {};    ///< set if it was asked for
   std::vector<Sent> attempts = {};  ///< that the verdict depends on, except repeated arrivals at one receiver

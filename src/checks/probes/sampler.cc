@@ -14,7 +14,7 @@ namespace {
 
 bool works_entirely(const Examination& result) {
   const auto is_allowed = [](const ProbeResult& one) {
-    return one.outcome.verdict == Verdict::allow && one.outcome.proviso == nullptr;
+    return one.outcome.verdict == Verdict::allow && !one.outcome.proviso;
   };
   return is_allowed(result) && result.problem.empty() && std::ranges::all_of(result.variants, is_allowed);
 }

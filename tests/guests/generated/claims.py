@@ -70,6 +70,10 @@ def routed_vlans(configuration):
             for switch in routed_switches(configuration).values() for subnet in switch["subnet"]]
 
 
+def subnets(configuration):
+    return {ipaddress.ip_network(subnet) for switch in configuration["switches"].values() for subnet in switch.get("subnet", [])}
+
+
 def has_multipath(configuration):
     return any("routes" in router for router in configuration.get("routers", {}).values())
 

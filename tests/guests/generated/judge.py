@@ -74,8 +74,10 @@ def is_false_here(world, check, result):
         return not is_true
     if world.confirms(check, result):
         return True
-    if check["expect"] == "deny" and routed_vlans(configuration):
-        with world.outside_router_on_vlans():
+    vlans = [subnet for *_, subnet in routed_vlans(configuration)]
+    ways_in = [None, *vlans] if "only if a physical router" in str(result["probes"]) else [None]
+    for way_in in ways_in if check["expect"] == "deny" and vlans else []:
+        with world.outside_router_on_vlans(way_in):
             if not world.truths([check], timeout=2.5, most=40)[0] or world.confirms(check, result):
                 return True
     try:

@@ -89,12 +89,16 @@ class World:
     # A denial must also hold if the physical networks have more on them than the configuration names.
 
     @contextmanager
-    def outside_router_on_vlans(self):
+    def outside_router_on_vlans(self, way_in):
+        """`way_in` is None, or the subnet of a routed VLAN, whose gateway is then the next hop to the other switches."""
         with ExitStack() as undo:
             for physnet, vlan, subnet in read.routed_vlans(self.configuration):
                 address = f"{subnet[254]}/{subnet.prefixlen}"
                 self.bed.outside.add_gateway(physnet, vlan, address)
                 undo.callback(self.bed.outside.remove_gateway, address)
+            for subnet in read.subnets(self.configuration) if way_in else []:
+                if subnet.version == way_in.version and subnet != way_in:
+                    undo.enter_context(self.bed.outside.routing_for_hosts(subnet, way_in[1]))
             self.forget_connections()
             yield
 

@@ -59,6 +59,14 @@ class Outside:
         """With `for_hosts_only`, the route is only for packets from the hosts behind the router."""
         self.router.ip(f"route replace {prefix} via {next_hop} proto static table {HOSTS_TABLE if for_hosts_only else 'main'}")
 
+    @contextmanager
+    def routing_for_hosts(self, prefix, next_hop):
+        self.add_route(prefix, next_hop, for_hosts_only=True)
+        try:
+            yield
+        finally:
+            self.router.ip(f"route del {prefix} table {HOSTS_TABLE}")
+
     def forget_routes(self):
         """Removes the routes of add_route(), and the neighbours that the router has learned."""
         for family in ("-4", "-6"):
