@@ -351,6 +351,34 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   [ "$(jq -c '[.checks[].result]' result.json)" = '["passed","failed"]' ]
 }
 
+@test "a comparison is undecided where a physical router on a routed VLAN may hide a change of the uplink" {
+  add "${uplink/sandbox/n1}"
+  sed -i 's/, snat = "auto"//' "$file"
+  vlan 'router = "r", mtu = 1400'
+  acl a ssh to-lport 200 'tcp.dst == 22 && tcp.src != 50000' allow-related
+  acl a rest to-lport 100 ip drop
+  commit
+  sed -i '/uplink/s/ }/, inbound = ["10.0.1.0\/24"] }/' "$file"
+  run -1 kiln test --since HEAD --json-into result.json
+  jq -e 'any(.undecided[]; (.targets | index("a/a1")) and (.condition | contains("only if a physical router")))' result.json
+}
+
+@test "a comparison lists the traffic that SNAT lets through in part, without the doubt of the old version" {
+  gateway
+  acl a some from-lport 200 'tcp.dst == 22 && tcp.src == 50000' drop
+  cp "$file" translated.toml
+  sed -i 's|snat = "auto"|outbound = ["10.0.0.0/16"]|' "$file"
+  commit
+  cp translated.toml "$file"
+  run -0 kiln test --since HEAD --json-into result.json
+  [ "$(jq -c '[.newly_allowed[] | select(.protocol == "tcp" and (.sources | index("a/a1"))) | .condition] | unique' result.json)" = \
+    '[null,"depending on tcp.src"]' ]
+  commit
+  sed -i 's|snat = "auto"|outbound = ["10.0.0.0/16"]|' "$file"
+  run -0 kiln test --since HEAD --json-into result.json
+  jq -e 'any(.newly_denied[]; (.sources | index("a/a1")) and (.condition // "" | contains("without SNAT")) and any(.ports[]; .first <= 22 and .last >= 22))' result.json
+}
+
 @test "a comparison does not call a connection closed that stays open between nodes" {
   commit
   drop_by_group 'inport == @one && tcp.dst == 22'

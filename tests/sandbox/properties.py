@@ -85,7 +85,7 @@ class Network:
         for key, gains, loses in (("newly_allowed", new, old), ("newly_denied", old, new)):
             for case in new:
                 listed = [flow for flow in result[key] + result["undecided"] if covers(flow, *case)]
-                has_flipped = (loses[case], gains[case]) in (("deny", "allow"), ("deny", "partial"), ("partial", "allow"))
+                has_flipped = (loses[case], gains[case]) in (("deny", "allow"), ("deny", "partial"), ("partial", "allow"), ("unknown", "allow"))
                 count += has_flipped
                 assert listed or not has_flipped, f"{key} lacks {case}"
                 assert has_flipped or all(flow["condition"] for flow in listed), f"{key} has {case}"

@@ -33,6 +33,7 @@ struct CellFinding {
   std::string detail = {};  ///< which connections work if only some do, or why that is unknown
   bool arrives = false;     ///< the request, whatever becomes of the reply
   std::set<std::string> receivers = {};
+  bool has_proviso = false;  ///< for all connections that work
 };
 
 /// A line of the configuration moves when another is inserted above it.
@@ -42,6 +43,13 @@ std::string without_places(std::string text) {
         close != std::string::npos && text.find(':', open) < close)
       text.erase(open, close - open + 1);
   return text;
+}
+
+/// Returns why an outcome cannot be compared.
+std::optional<std::string> doubt_of(const Outcome& outcome) {
+  if (outcome.verdict == Verdict::unknown) return without_places(outcome.reason);
+  if (outcome.proviso && outcome.proviso->in_short.empty()) return outcome.proviso->reason;
+  return std::nullopt;
 }
 
 /// `all` if a check that expects `allow` passes, and `none` if one that expects `deny` does.
@@ -56,24 +64,26 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
     finding.detail = std::move(detail);
     return finding;
   };
-  if (outcome.verdict == Verdict::unknown) return with(Access::unknown, without_places(outcome.reason));
+  if (const auto doubt = doubt_of(outcome)) return with(Access::unknown, *doubt);
+  finding.has_proviso = outcome.proviso.has_value();
   if (outcome.verdict == Verdict::partial && outcome.placements.size() > 1) {
     for (const Placement& placement : outcome.placements)
       if (placement.verdict != Verdict::deny) finding.receivers.insert(placement.text);
     return with(Access::some, "depending on the nodes of the ends");
   }
   if (outcome.verdict == Verdict::partial) return with(Access::some, "for some backends or paths");
-  if (outcome.verdict == Verdict::allow && outcome.proviso)
-    return with(Access::some, std::string(outcome.proviso->in_short));
+  if (outcome.proviso) return with(Access::some, std::string(outcome.proviso->in_short));
+  const auto works_by_itself = [](const ProbeResult& one) {
+    return one.outcome.verdict != Verdict::deny && !one.outcome.proviso;
+  };
   for (const auto& [probe, varied] : result.variants) {
-    const bool has_proviso = varied.verdict == Verdict::allow && varied.proviso;
-    if ((varied.verdict == outcome.verdict && !has_proviso) || varied.verdict == Verdict::unknown) continue;
+    if ((varied.verdict == outcome.verdict && !varied.proviso) || doubt_of(varied)) continue;
+    finding.has_proviso = !works_by_itself(result) && std::ranges::none_of(result.variants, works_by_itself);
     const auto fields = probe.header.unusual(probe.service.protocol);
     return with(Access::some, fmt::format("depending on {}", fields.front().first));
   }
   for (const ProbeResult& variant : result.variants)
-    if (variant.outcome.verdict == Verdict::unknown)
-      return with(Access::unknown, without_places(variant.outcome.reason));
+    if (const auto doubt = doubt_of(variant.outcome)) return with(Access::unknown, *doubt);
   if (!result.problem.empty()) return with(Access::unknown, without_places(result.problem));
   return with(outcome.verdict == Verdict::allow ? Access::all : Access::none, "");
 }
@@ -217,8 +227,11 @@ class Evaluation {
           !findings_.after.contains(at))
         continue;
       const auto [then, now] = findings_of(at);
-      const std::string condition =
-          condition_of(cell, now.access == Access::unknown || then.detail.empty() ? now.detail : then.detail);
+      const bool ends_proviso = then.has_proviso && !now.has_proviso && now.access != Access::none;
+      const bool starts_proviso = now.has_proviso && !then.has_proviso;
+      const bool shows_now =
+          now.access == Access::unknown || then.detail.empty() || ends_proviso || starts_proviso;
+      const std::string condition = condition_of(cell, shows_now ? now.detail : then.detail);
       if (then.access == Access::unknown || now.access == Access::unknown) {
         (then.detail == now.detail ? unlisted["are undecided in both versions: " + now.detail]
                                    : undecided[condition])
@@ -226,8 +239,10 @@ class Evaluation {
       } else if (then.access != now.access) {
         (now.access > then.access ? allowed : denied)[condition].push_back(&cell);
       } else if (now.access == Access::some) {
-        if (!std::ranges::includes(then.receivers, now.receivers)) allowed[condition].push_back(&cell);
-        if (!std::ranges::includes(now.receivers, then.receivers)) denied[condition].push_back(&cell);
+        if (ends_proviso || !std::ranges::includes(then.receivers, now.receivers))
+          allowed[condition].push_back(&cell);
+        if (starts_proviso || !std::ranges::includes(now.receivers, then.receivers))
+          denied[condition].push_back(&cell);
       } else if (now.access == Access::none && cell.protocol == Protocol::udp &&
                  then.arrives != now.arrives) {
         unlisted[now.arrives ? "now arrive, but get no reply" : "no longer arrive, and got no reply before"]
@@ -261,7 +276,7 @@ class Evaluation {
     KILN_TRY_ASSIGN(const std::vector<Outcome> then, earlier.decide(echoes.before));
     KILN_TRY_ASSIGN(const std::vector<Outcome> now, later.decide(echoes.after));
     for (std::size_t at = 0; at < now.size(); ++at)
-      if (then[at].verdict != now[at].verdict || now[at].verdict == Verdict::unknown)
+      if (then[at].verdict != now[at].verdict || then[at].proviso != now[at].proviso || doubt_of(now[at]))
         uncompared.add_changed_echo(echoes.after[at].from);
     return {};
   }

@@ -304,8 +304,7 @@ void Hosts::transmit(const Packet& packet, Conversation& conversation) {
     attempt.proviso = {
         fmt::format("it works only if a physical router is on the network of switch {}; to route it through "
                     "OVN, list the target's network in `inbound` of the uplink",
-                    network_.switches().at(hop.on).label),
-        "only if a physical router is on a network that OVN routes"};
+                    network_.switches().at(hop.on).label)};
   const Neighbour neighbour{hop.interface, hop.vlan, hop.neighbour};
   const bool is_forwarded = !frame.bytes.empty();
   if (!hop.mac && hop.neighbour.is_link_local() && !neighbours_.contains(neighbour))

@@ -33,8 +33,8 @@ void doubt_bound_peer(const Placements::Entry& entry, Outcome& outcome) {
     outcome.reason = kBoundPeer;
     outcome.working.reset();
   } else if (outcome.verdict == Verdict::allow) {
-    outcome.proviso = {kBoundPeer,
-                       "only the node of a peer with `options.chassis` is certain to forward to it"};
+    outcome.proviso = outcome.proviso.value_or(
+        Proviso{kBoundPeer, "only the node of a peer with `options.chassis` is certain to forward to it"});
     outcome.placements.clear();
     for (const Layout& layout : entry.second)
       outcome.placements.emplace_back(layout.placement).verdict =

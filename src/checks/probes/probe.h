@@ -174,7 +174,8 @@ struct Sent {
 /// Why a connection that works in the sandbox may not work on the nodes. Neither `allow` nor `deny` passes.
 struct Proviso {
   std::string reason;
-  std::string_view in_short;
+  /// For a comparison. It is empty if this way may hide what the other ways do, which leaves that undecided.
+  std::string_view in_short = {};
 
   bool operator==(const Proviso&) const = default;
 };
