@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/address.h"
+#include "base/option_flag.h"
 #include "base/text.h"
 #include "base/version.h"
 #include "health/beside.h"
@@ -167,7 +168,7 @@ class Judge {
   }
 
   void judge_version_match(const NodeSpec& node, const ResourceId& id) {
-    if (switch_external_id(facts_, node.name, kMatchNorthdVersion) != "true") return;
+    if (!turns_on(switch_external_id(facts_, node.name, kMatchNorthdVersion).value_or(""))) return;
     const auto* package = facts_.seen<PackageSeen>(node.name, PackageLook{"ovn-host"});
     const std::string northd = live_model(context_).global_option("northd_internal_version");
     if (!package || northd.empty() || northd.starts_with(upstream_version(package->version) + '-')) return;
@@ -261,7 +262,7 @@ class Judge {
   /// ovs-vswitchd.conf.db(5), other_config:flow-restore-wait.
   void judge_waiting(const NodeSpec& node) {
     // On an HA gateway, ovn-controller 26.03 keeps the option set, and clears it briefly after each restart.
-    if (switch_external_id(facts_, node.name, "ovn-managed-flow-restore-wait") == "true") return;
+    if (turns_on(switch_external_id(facts_, node.name, "ovn-managed-flow-restore-wait").value_or(""))) return;
     const ovsdb::Value* other_config = switch_other_config(facts_, node.name);
     if (other_config && other_config->at("flow-restore-wait") == "true")
       add(openvswitch_id(node.name), node.name,

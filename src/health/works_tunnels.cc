@@ -5,6 +5,7 @@
 #include <unordered_map>
 
 #include "base/address.h"
+#include "base/option_flag.h"
 #include "base/text.h"
 #include "health/tunnel_summary.h"
 #include "health/works_parts.h"
@@ -131,7 +132,7 @@ class TunnelJudge {
   std::optional<Tunnels> tunnels_of(const NodeSpec& node) {
     const auto* ports = facts_.seen<RowsSeen>(node.name, ports_look());
     const auto* interfaces = facts_.seen<RowsSeen>(node.name, interfaces_look());
-    if (!ports || !interfaces || key(node, "ovn-enable-flow-based-tunnels") == "true") return std::nullopt;
+    if (!ports || !interfaces || turns_on(key(node, "ovn-enable-flow-based-tunnels"))) return std::nullopt;
     Tunnels tunnels(ends_.size());
     for (const TunnelSeen& tunnel : summarised_tunnels(facts_, node.name))
       if (const auto end = index_.find(tunnel.chassis); end != index_.end())

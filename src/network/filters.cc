@@ -2,13 +2,14 @@
 
 #include <fmt/core.h>
 
+#include "base/option_flag.h"
 #include "catalog/catalog.h"
 
 namespace kiln::network {
 
 Rank rank_of(const Row& acl) {
   const Stage from_port =
-      acl.option("apply-after-lb") == "true" ? Stage::from_port_after_lb : Stage::from_port;
+      turns_on(acl.option("apply-after-lb")) ? Stage::from_port_after_lb : Stage::from_port;
   return {.stage = acl.text("direction") == "to-lport" ? Stage::to_port : from_port,
           .tier = acl.number("tier").value_or(0),
           .priority = acl.number("priority").value_or(0)};

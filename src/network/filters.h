@@ -7,6 +7,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/option_flag.h"
 #include "network/model.h"
 #include "network/row.h"
 
@@ -55,7 +56,7 @@ std::map<const Row*, std::vector<const Row*>> acls_by_switch(const Model& model)
 /// The key of NB_Global.options with which a switch that has any ACL drops what no ACL allows, in each stage.
 inline constexpr const char* kDefaultDropOption = "default_acl_drop";
 inline bool drops_by_default(const Model& model) {
-  return model.global_option(kDefaultDropOption) == "true";
+  return turns_on(model.global_option(kDefaultDropOption));
 }
 /// True if the live rows have that option, or if their configuration sets it.
 bool drops_or_will_by_default(const Model& live);

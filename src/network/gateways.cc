@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "base/lower_case.h"
+#include "base/option_flag.h"
 #include "catalog/catalog.h"
 #include "network/filters.h"
 #include "network/ports.h"
@@ -109,7 +110,7 @@ bool redirects_by_bridge(const Row& port) {
 bool is_distributed(const Model& model, const Row& port) {
   return port.parent->option("chassis").empty() && !is_gateway_port(model, port) &&
          // OVN ignores this option unless the router has exactly one gateway port.
-         (port.option("reside-on-redirect-chassis") != "true" ||
+         (!turns_on(port.option("reside-on-redirect-chassis")) ||
           gateways_of(model, *port.parent).size() != 1);
 }
 
@@ -121,7 +122,7 @@ std::map<const Row*, const Row*> switches_that_track_one_way(const Model& model)
         std::ranges::any_of(model.children(on, catalog::logical_switch_port()), is_guest))
       for (const Link& link : model.links_of(on))
         if (is_distributed(model, *link.router_port)) found.emplace(&on, &link.router());
-  if (found.empty() || model.global_option("use_ct_inv_match") == "false") return {};
+  if (found.empty() || turns_off(model.global_option("use_ct_inv_match"))) return {};
   const auto acls = acls_by_switch(model);
   std::erase_if(found,
                 [&](const auto& each) { return !acls.contains(each.first) || acls.at(each.first).empty(); });

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/option_flag.h"
 #include "catalog/catalog.h"
 #include "network/ports.h"
 
@@ -23,7 +24,7 @@ RoutingTable::RoutingTable(const Model& model, const Row& router) {
   }
   // The sandbox gives a router that speaks BGP default routes instead.
   for (const Row& port : model.children(router, catalog::logical_router_port()))
-    if (router.option("dynamic-routing") == "true" && !port.option("routing-protocol-redirect").empty())
+    if (turns_on(router.option("dynamic-routing")) && !port.option("routing-protocol-redirect").empty())
       for (const bool v6 : {false, true}) entries_.push_back({{{v6, 0}, 0}, &port, Ip::parse("fe80::1")});
   for (std::size_t at = 0; at < entries_.size(); ++at)
     if (const Prefix& prefix = entries_[at].prefix; entries_[at].is_by_source)

@@ -4,13 +4,14 @@
 
 #include <algorithm>
 
+#include "base/option_flag.h"
 #include "catalog/catalog.h"
 
 namespace kiln::checks {
 namespace {
 
 bool skips_snat(const Translation& translation) {
-  return !translation.is_nat() && translation.row->option("skip_snat") == "true";
+  return !translation.is_nat() && turns_on(translation.row->option("skip_snat"));
 }
 
 bool includes(const Via& backend, Protocol protocol, const Via& end, Protocol of_end) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/ip.h"
+#include "base/option_flag.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "catalog/global_options.h"
@@ -346,7 +347,7 @@ bool Network::needs_route_back(Mac router_mac, const Ip& source, const Ip& desti
   for (const auto& [uuid, each] : physical_switches_)
     for (const RouterLink& link : each->routers)
       if (link.mac == router_mac)
-        return option_in(row_of("Logical_Router", link.router), "dynamic-routing") != "true" &&
+        return !turns_on(option_in(row_of("Logical_Router", link.router), "dynamic-routing")) &&
                std::ranges::none_of(link.networks, [&](const Prefix& own) {
                  return own.contains(destination) || own.contains(source);
                });

@@ -2,6 +2,7 @@
 #include <string>
 #include <tuple>
 
+#include "base/option_flag.h"
 #include "catalog/catalog.h"
 #include "checks/paths/dns_responder.h"
 #include "checks/paths/forwarding.h"
@@ -411,7 +412,7 @@ class Forwarding::Walk {
   void follow_added_routes(const network::Row& router, const State& state) {
     for (const Translation* const translation : translations_for(state))
       for (const Uuid& datapath :
-           translation->row->option("add_route") == "true" ? translation->datapaths() : std::set<Uuid>())
+           turns_on(translation->row->option("add_route")) ? translation->datapaths() : std::set<Uuid>())
         if (const network::Row* other = model_.find(catalog::logical_router(), datapath);
             other != nullptr && other != &router)
           enter_router(*other, nullptr, state);

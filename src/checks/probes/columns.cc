@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/number.h"
+#include "base/option_flag.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "checks/columns_txt_page.h"
@@ -109,7 +110,7 @@ UnsupportedSettings::UnsupportedSettings(const Forwarding& forwarding)
   for (const RowKind* kind : {&catalog::logical_switch(), &catalog::logical_router()})
     for (const network::Row& holder : model.all(*kind))
       for (const network::Row* balancer : model.load_balancers_of(holder))
-        if (balancer->option("template") == "true")
+        if (turns_on(balancer->option("template")))
           datapaths_[holder.uuid] = in_row(balancer->kind->table, balancer->uuid);
   // The walk does not cross a port of a type that it does not know.
   for (const network::Row* port : model.special_ports())

@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "base/option_flag.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "checks/paths/gateways.h"
@@ -37,7 +38,7 @@ class Adaptation {
       adapt_map("Logical_Router_Port", uuid, row, "options");
     for (const auto& [uuid, row] : table_in(tables_, "Logical_Router")) {
       adapt_map("Logical_Router", uuid, row, "options");
-      if (option_in(row, "dynamic-routing") == "true") add_default_routes(uuid, row);
+      if (turns_on(option_in(row, "dynamic-routing"))) add_default_routes(uuid, row);
     }
     for (const auto& [uuid, row] : table_in(tables_, "Logical_Switch"))
       adapt_map("Logical_Switch", uuid, row, "other_config");

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/option_flag.h"
 #include "base/text.h"
 #include "checks/paths/network.h"
 #include "health/works.h"
@@ -87,7 +88,7 @@ bool Chassis::add_live_chassis(const engine::LiveRows& live) {
   for (const auto& [uuid, row] : table_in(live.southbound, "Chassis")) {
     const std::string name = text_in(row, "name");
     TextMap settings = ovsdb::column(row, "other_config").as_string_map();
-    if (name == kSandboxChassis || settings["is-remote"] == "true") continue;
+    if (name == kSandboxChassis || turns_on(settings["is-remote"])) continue;
     const bool is_configured = nodes_.contains(name);
     has_others = has_others || !is_configured;
     if (knows_all_ && !is_configured) continue;

@@ -147,6 +147,7 @@ v.options.reside-on-redirect-chassis = ')" +
   EXPECT_THAT(slugs("false", "overlay"), ElementsAre("depends-on-node"));
   EXPECT_THAT(slugs("false", "Bridged"), IsEmpty());
   EXPECT_THAT(slugs("true", "overlay"), IsEmpty());
+  EXPECT_THAT(slugs("True", "overlay"), IsEmpty());
   EXPECT_THAT(slugs("true", "overlay",
                     "other = { switch = 'other', networks = ['192.0.2.2/24'], "
                     "gateway-chassis.g = { chassis-name = 'g', priority = 1 } }"),

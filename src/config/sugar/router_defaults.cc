@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/ip.h"
+#include "base/option_flag.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "config/sugar/expand.h"
@@ -238,7 +239,7 @@ class RouterDefaults {
   /// Without that, the error would also end the lookup of a port that has only one IP version.
   bool has_owned_names(const network::Row& on) const {
     return std::ranges::all_of(to_.model().references(on, "dns-records"),
-                               [](const network::Row* set) { return set->option("ovn-owned") == "true"; });
+                               [](const network::Row* set) { return turns_on(set->option("ovn-owned")); });
   }
 
   void announce_addresses() {

@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/option_flag.h"
 #include "base/text.h"
 #include "base/version.h"
 #include "catalog/catalog.h"
@@ -65,7 +66,7 @@ std::vector<DefaultSetting> unfit_defaults(const RunInput& desired, const Facts&
   if (has_options == false && desired.packages.ovn.empty()) config::warn_about_old_dns(desired, "", diags);
   // With this option, the first ACL of a switch would close it. It changes in one transaction with the ACLs.
   const bool drops_by_default =
-      resources::global_option_after_apply(context, network::kDefaultDropOption) == "true";
+      turns_on(resources::global_option_after_apply(context, network::kDefaultDropOption));
   std::vector<DefaultSetting> unfit;
   for (DefaultSetting setting : desired.default_settings) {
     setting.needs_dns_options = setting.needs_dns_options && has_options != true;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/option_flag.h"
 #include "network/network_index.h"
 #include "network/rules.h"
 
@@ -101,7 +102,7 @@ void check_forced_snat(Report& report, const Row& router) {
 /// At a gateway port, `skip_snat` also skips the reverse DNAT (`lr_out_undnat` in ovn-northd).
 void check_skipped_snat(Report& report, const Row& router) {
   for (const Row* balancer : report.model.load_balancers_of(router))
-    if (balancer->option("skip_snat") == "true")
+    if (turns_on(balancer->option("skip_snat")))
       report
           .warning(
               "ignored-setting", *balancer, "options.skip_snat",

@@ -1,4 +1,5 @@
 #include "base/address.h"
+#include "base/option_flag.h"
 #include "match/lexer.h"
 #include "network/rules.h"
 
@@ -67,7 +68,7 @@ void check_subnet(const Row& row, Report& report) {
 
 bool assigns_addresses(const Row& row) {
   return !row.entry("other-config", "subnet").empty() || !row.entry("other-config", "ipv6_prefix").empty() ||
-         row.entry("other-config", "mac_only") == "true";
+         turns_on(row.entry("other-config", "mac_only"));
 }
 
 }  // namespace

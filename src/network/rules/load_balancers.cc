@@ -2,6 +2,7 @@
 
 #include "base/address.h"
 #include "base/number.h"
+#include "base/option_flag.h"
 #include "base/text.h"
 #include "network/rules.h"
 #include "network/translations.h"
@@ -62,7 +63,7 @@ bool is_vip(const std::string& text, const std::string& backends) {
 void check_vips(Report& report) {
   for (const Row& balancer : report.model.all(catalog::load_balancer())) {
     // Each chassis fills in the variables of a template.
-    if (report.model.is_complete() && balancer.option("template") == "true") continue;
+    if (report.model.is_complete() && turns_on(balancer.option("template"))) continue;
     for (auto [text, backends] : balancer.map("vips")) {
       if (report.model.is_complete()) std::erase(backends, ' ');
       if (!is_vip(text, backends))

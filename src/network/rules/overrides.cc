@@ -9,6 +9,7 @@
 
 #include "base/lower_case.h"
 #include "base/number.h"
+#include "base/option_flag.h"
 #include "base/text.h"
 #include "network/address_owners.h"
 #include "network/gateways.h"
@@ -35,7 +36,7 @@ bool is_managed_guest(const Row& port) {
 struct SteeringOption {
   const char* key;
   const char* effect;
-  bool (*applies)(const std::string& value) = [](const std::string& value) { return value != "false"; };
+  bool (*applies)(const std::string& value) = [](const std::string& value) { return !turns_off(value); };
 };
 
 const std::map<const RowKind*, std::vector<SteeringOption>>& steering_options() {

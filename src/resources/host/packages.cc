@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "base/option_flag.h"
 #include "base/text.h"
 #include "base/version.h"
 #include "model/step_role.h"
@@ -24,8 +25,8 @@ namespace {
 
 bool matches_northd_version(const Context& context, const NodeSpec& node) {
   const auto wanted = node.controller_options.find(kMatchNorthdVersion);
-  return (wanted != node.controller_options.end() && wanted->second == "true") ||
-         switch_external_id(context.facts, node.name, kMatchNorthdVersion) == "true";
+  return (wanted != node.controller_options.end() && turns_on(wanted->second)) ||
+         turns_on(switch_external_id(context.facts, node.name, kMatchNorthdVersion).value_or(""));
 }
 
 class Packages : public Resource {
