@@ -264,7 +264,7 @@ class Judge {
     // On an HA gateway, ovn-controller 26.03 keeps the option set, and clears it briefly after each restart.
     if (turns_on(switch_external_id(facts_, node.name, "ovn-managed-flow-restore-wait").value_or(""))) return;
     const ovsdb::Value* other_config = switch_other_config(facts_, node.name);
-    if (other_config && other_config->at("flow-restore-wait") == "true")
+    if (other_config && turns_on(other_config->at("flow-restore-wait").value_or("")))
       add(openvswitch_id(node.name), node.name,
           "other_config:flow-restore-wait = true: after a restart, ovs-vswitchd waits for its flows to be "
           "restored and forwards nothing",

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "base/option_flag.h"
 #include "base/text.h"
 #include "model/silence.h"
 #include "resources/bgp/bgp.h"
@@ -150,7 +151,7 @@ RowsLook registered_look() {
 }
 
 bool is_remote_chassis(const ovsdb::Row& row) {
-  return column(row, "other_config").at("is-remote") == "true";
+  return turns_on(column(row, "other_config").at("is-remote").value_or(""));
 }
 
 std::vector<Probe> chassis_probes() {

@@ -124,7 +124,7 @@ std::string UnsupportedSettings::in_row(const std::string& table, const Uuid& uu
   if (!is_new) return known->second;
   const Network& network = forwarding_.network();
   for (const Setting& setting : settings_of(table, network.table(table).at(uuid))) {
-    const bool is_switched_off = setting.value == ovsdb::Value("false") && setting.is_listed;
+    const bool is_switched_off = turns_off(setting.value.as_string().value_or("")) && setting.is_listed;
     if (setting.of == ColumnClass::unsupported && !is_switched_off && known->second.empty())
       known->second = table == "NB_Global"
                           ? "kiln cannot simulate `" + setting.name + "` of NB_Global"

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "base/option_flag.h"
 #include "base/text.h"
 #include "catalog/catalog.h"
 #include "network/address_owners.h"
@@ -169,7 +170,7 @@ void judge_namespace_line(const resources::Context& context, MacCache& macs, con
     return fmt::format("run `ip netns exec {} {}` on {}", inside.name, command, guest.node->name);
   };
   const ovsdb::Value* settings = resources::switch_other_config(context.facts, guest.node->name);
-  const bool has_tso = settings != nullptr && settings->at("userspace-tso-enable") == "true";
+  const bool has_tso = settings != nullptr && turns_on(settings->at("userspace-tso-enable").value_or(""));
   if (line == "offload" && !has_tso && guest.node->integration_datapath() == "netdev" &&
       text_in(*guest.row, "type") != "internal")
     found.fail(guest.subject(),
