@@ -184,6 +184,16 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   shows "undecided: $proviso*allowed: $proviso*partly allowed: *the data came from 203.0.113.2*$proviso"
 }
 
+@test "a routed VLAN without guests is no way in from the outside either" {
+  gateway
+  add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/24', router = 'r' }" \
+    'checks = [{ from = "198.51.100.7", to = "a/a1", icmp = true }, { from = "172.20.0.99", to = "a/a1", icmp = true },' \
+    '  { from = "a/a1", to = "198.51.100.7", icmp = true }]'
+  run -1 kiln test --json-into result.json
+  [ "$(jq -c '[.checks[].result]' result.json)" = '["undecided","passed","passed"]' ]
+  shows "only if a physical router is on the network of switch v"
+}
+
 @test "a source port that gets through only by a physical router on a routed VLAN leaves an allowance undecided" {
   add "${uplink/sandbox/n1}" 'switches.v = { physnet = "public", vlan = 110, subnet = "198.19.0.0/24", mtu = 1400, router = "q", ports.v1 = {} }' \
     'routers.q.uplink = [{ physnet = "public", vlan = 30, address = "198.18.30.3/24", gateway = "198.18.30.1", nodes = ["n1"], inbound = ["198.19.0.0/24"] }]'

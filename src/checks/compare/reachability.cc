@@ -80,7 +80,9 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
     if ((varied.verdict == outcome.verdict && !varied.proviso) || doubt_of(varied)) continue;
     finding.has_proviso = !works_by_itself(result) && std::ranges::none_of(result.variants, works_by_itself);
     const auto fields = probe.header.unusual(probe.service.protocol);
-    return with(Access::some, fmt::format("depending on {}", fields.front().first));
+    std::string detail = fmt::format("depending on {}", fields.front().first);
+    if (finding.has_proviso && varied.proviso) detail += fmt::format("; {}", varied.proviso->in_short);
+    return with(Access::some, std::move(detail));
   }
   for (const ProbeResult& variant : result.variants)
     if (const auto doubt = doubt_of(variant.outcome)) return with(Access::unknown, *doubt);
@@ -228,7 +230,7 @@ class Evaluation {
         continue;
       const auto [then, now] = findings_of(at);
       const bool ends_proviso = then.has_proviso && !now.has_proviso && now.access != Access::none;
-      const bool starts_proviso = now.has_proviso && !then.has_proviso;
+      const bool starts_proviso = now.has_proviso && !then.has_proviso && then.access != Access::unknown;
       const bool shows_now =
           now.access == Access::unknown || then.detail.empty() || ends_proviso || starts_proviso;
       const std::string condition = condition_of(cell, shows_now ? now.detail : then.detail);

@@ -92,6 +92,7 @@ Outcome Prober::combine(const Trial& trial) {
     const Attempt& shown = good.succeeded() ? *bad : good;
     partial = outcome_of(shown, shown.is_undecided ? Verdict::unknown : Verdict::partial);
     if (!good.succeeded()) continue;
+    partial->proviso = good.proviso;
     const bool is_by_backend =
         trial.ways[good.first_hop].has_backends || (!bad->receiver.empty() && bad->receiver != good.receiver);
     partial->reason =

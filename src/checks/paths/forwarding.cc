@@ -5,6 +5,7 @@
 
 #include "catalog/catalog.h"
 #include "match/fields.h"
+#include "network/gateways.h"
 #include "network/ports.h"
 
 namespace kiln::checks {
@@ -19,6 +20,14 @@ std::optional<End> host_at(const Uuid& datapath, bool v6, const Network& network
         if (address.ip.v6 == v6) return End{port->label, address.ip};
   }
   return std::nullopt;
+}
+
+bool has_physical_next_hop(const RouterLink& link, const Network& network) {
+  return std::ranges::any_of(network.routes(), [&](const Route& route) {
+    return network.is_outside(route.next_hop) && std::ranges::any_of(link.networks, [&](const Prefix& own) {
+             return own.contains(route.next_hop);
+           });
+  });
 }
 
 }  // namespace
@@ -188,25 +197,26 @@ const RouterLink* Forwarding::only_router_to(const Ip& address, const std::optio
     if (on.localnets.empty() || guest->on != only_on.value_or(guest->on)) continue;
     const auto routes =
         guest->address(address).value_or(HostAddress{}).routes.value_or(std::vector<HostRoute>());
-    for (const RouterLink& link : on.routers) {
-      const auto is_physical = [&](const Route& route) {
-        return network().is_outside(route.next_hop) &&
-               std::ranges::any_of(link.networks,
-                                   [&](const Prefix& own) { return own.contains(route.next_hop); });
-      };
+    for (const RouterLink& link : on.routers)
       if (std::ranges::any_of(routes, [&](const HostRoute& route) { return link.takes_default(route); }) &&
-          std::ranges::none_of(network().routes(), is_physical))
+          !has_physical_next_hop(link, network()))
         return &link;
-    }
   }
   return nullptr;
 }
 
 const RouterLink* Forwarding::only_router_on(const Uuid& on, const Ip& like) const {
-  for (const Port* const guest : network().switches().at(on).hosts)
+  const Switch& each = network().switches().at(on);
+  for (const Port* const guest : each.hosts)
     for (const HostAddress& address : guest->addresses)
       if (address.ip.v6 == like.v6 && address.routes) return only_router_to(address.ip, on);
-  return nullptr;
+  const auto may_lead_outside = [&](const RouterLink& link) {
+    return !link.row->parent->option("chassis").empty() || is_gateway_port(network().model(), *link.row) ||
+           has_physical_next_hop(link, network());
+  };
+  if (each.localnets.empty() || each.routers.empty() || std::ranges::any_of(each.routers, may_lead_outside))
+    return nullptr;
+  return &each.routers.front();
 }
 
 const std::vector<FirstHop>& Forwarding::hops_of_physical_router(const Ip& destination) const {

@@ -113,7 +113,8 @@ class Forwarding {
   /// The router of OVN that is the gateway of this guest of a physical network. Null if it has another, or if
   /// a route shows a physical router on that network. Guests of several switches may have the address.
   const RouterLink* only_router_to(const Ip& address, const std::optional<Uuid>& only_on = {}) const;
-  /// The same for the guests of a switch, in the IP version of `like`.
+  /// The same for the guests of a switch, in the IP version of `like`. If their routes are unknown, it is the
+  /// switch's router, unless that may use the switch as an uplink.
   const RouterLink* only_router_on(const Uuid& on, const Ip& like) const;
   /// How the physical routers deliver a packet for an address in OVN: that of a port on a physical network,
   /// a public one of a NAT rule or a VIP, or one in a network that a router neither translates nor filters.

@@ -119,7 +119,8 @@ def make_claims(configuration, seed, count):
     """Returns checks without `expect`. Each names different hosts that have an IP version in common."""
     rng = random.Random(seed)
     names = list(ports(configuration))
-    sets = [f"@{name}" for name in configuration.get("security-groups", {})] + [f"{name}/*" for name in configuration["switches"]]
+    sets = [f"@{name}" for name in configuration.get("security-groups", {})] + [
+        f"{name}/*" for name, switch in configuration["switches"].items() if switch.get("ports")]
     has_outside = "physnet" in json.dumps(configuration)
     # An outside address that a host reaches within OVN is a mistake in a check.
     lone = [name for name in names if ports(configuration)[name]["ip"][0].startswith("192.168.5.")]

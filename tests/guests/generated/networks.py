@@ -62,6 +62,7 @@ class Generator:
             self.add_options(router)
         for switch in self.switches:
             self.add_exceptions(switch)
+        self.add_vlan_without_guests()
         tables = {"routers": self.routers, "switches": self.switches, "security-groups": self.groups,
                   "port-groups": self.port_groups, "load-balancers": self.balancers}
         return {"cluster": {"name": "generated"}} | {key: table for key, table in tables.items() if table}
@@ -97,6 +98,11 @@ class Generator:
             self.add_switch(f"{self.name}lone", "192.168.5", 90, 1)
         elif self.chance(0.3):
             self.add_switch(f"{self.name}vlan", "198.18.20", 91, 2, physnet="public", vlan=20, gateway="198.18.20.254", mtu=1400)
+
+    def add_vlan_without_guests(self):
+        router, table = next(iter(self.routers.items()))
+        if "uplink" in table and not any("physnet" in switch for switch in self.switches.values()) and self.by_hand(0.15):
+            self.switches[f"{router}bare"] = {"subnet": ["172.20.0.0/24"], "ports": {}, "router": router, "physnet": "public", "vlan": 190}
 
     def subnets(self, router):
         return [subnet for switch in self.switches.values() if switch.get("router") == router for subnet in switch["subnet"]]
