@@ -16,6 +16,7 @@ from .shrink import shrink
 from .truth import World
 
 MOST_CRASHES = 3  # on one network
+LATER_SWITCH = "25.03"  # the release whose ovs-vswitchd takes the last turn
 
 
 @dataclasses.dataclass
@@ -182,11 +183,15 @@ def judge_until_crash(world, seeds, directory, shrinks, claims):
 def judge_seeds(seeds, release, directory, shrinks=False, claims=10):
     tallies, due, crashed = Tallies(), list(seeds), []
     while due:
-        with Testbed({"cluster": {"name": "generated"}}, release=release, chassis=NODES, physnets=["public"]) as bed:
-            for seed, tally in judge_until_crash(World(bed), list(due), directory, shrinks, claims):
+        switch_from = LATER_SWITCH if crashed.count(due[0]) == MOST_CRASHES - 1 else None
+        some = due[:1] if switch_from else list(due)
+        if switch_from:
+            print(f"network {due[0]} gets the ovs-vswitchd of {switch_from}", flush=True)
+        with Testbed({"cluster": {"name": "generated"}}, release=release, switch_from=switch_from, chassis=NODES, physnets=["public"]) as bed:
+            for seed, tally in judge_until_crash(World(bed), some, directory, shrinks, claims):
                 (tallies.shorthands if has_only_shorthands(seed) else tallies.others).add(tally)
                 due.remove(seed)
-        if due:
+        if some[-1] in due:
             crashed.append(due[0])
             print(f"the guests' ovs-vswitchd crashed on network {due[0]}, so that network does not count yet", flush=True)
             if crashed.count(due[0]) == MOST_CRASHES:

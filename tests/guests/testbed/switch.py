@@ -17,12 +17,12 @@ class Switch(Host):
         self.sysctl("ipv6/conf/default/disable_ipv6", 1)
         self.sysctl("ipv4/conf/all/arp_ignore", 1)
         database, socket = self.directory / "conf.db", self.directory / "db.sock"
-        self.run("ovsdb-tool", "create", database, release.share / "openvswitch/vswitch.ovsschema")
+        self.run("ovsdb-tool", "create", database, release.for_switch.share / "openvswitch/vswitch.ovsschema")
         self.start("ovsdb-server", database, f"--remote=punix:{socket}")
         wait_for(socket.exists, f"the database of {name}")
         self.vsctl("--retry", "--no-wait", "init", "--", "set", "Open_vSwitch", ".",
                    "other_config:n-handler-threads=1", "other_config:n-revalidator-threads=1")
-        self.start("ovs-vswitchd", "--pidfile", *["--disable-system"] * (DATAPATH == "netdev"))
+        self.start(release.for_switch.bin / "ovs-vswitchd", "--pidfile", *["--disable-system"] * (DATAPATH == "netdev"))
 
     def run(self, *command, **options):
         return super().run(*command, **{"env": self.environment, **options})

@@ -31,7 +31,7 @@ class Testbed:
     from. The first Testbed calls isolate().
     """
 
-    def __init__(self, configuration, *, release=None, chassis=("n1", "n2"), physnets=(), northbound=None):
+    def __init__(self, configuration, *, release=None, switch_from=None, chassis=("n1", "n2"), physnets=(), northbound=None):
         isolate()
         self.release = release or self.default_release()
         self.directory = Path(tempfile.mkdtemp(prefix="testbed.", dir=SCRATCH))
@@ -40,7 +40,7 @@ class Testbed:
         self.dhcpcd_options = ""  # further lines for dhcpcd.conf
         self.services = set()  # the (protocol, port) that have been opened
         self.closed = set()  # the (host, protocol, port) that stop_listening() has closed
-        programs = Release(self.release)
+        programs = Release(self.release, switch_from)
         configuration = read.parsed(configuration)
         self.central = Central(self.directory, programs, northbound)
         self.fabric = Fabric(self.directory, programs, dict.fromkeys([*read.physnets(configuration), *physnets]))
