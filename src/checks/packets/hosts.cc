@@ -104,7 +104,6 @@ Result<> Hosts::take(const std::vector<Claim>& claims) {
   for (const Claim& claim : changed) moved.insert(claim.ip);
   std::erase_if(neighbours_, [&](const auto& entry) { return moved.contains(std::get<Ip>(entry.first)); });
   if (moved.empty()) return {};
-  taken_questions_.clear();
   std::this_thread::sleep_until(last_solicitation_ + kBindingDelay);
   return testbed_.forget_neighbours(moved);
 }

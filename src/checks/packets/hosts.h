@@ -120,9 +120,9 @@ class Hosts {
   bool has_solicited_ = false;  ///< a host has asked for a neighbour in this play()
   std::chrono::steady_clock::time_point last_solicitation_;  ///< the end of the last such play()
   std::set<std::pair<Mac, Ip>> open_questions_;              ///< who has asked for what
-  std::map<std::pair<Mac, Ip>, int> taken_questions_;  ///< how often, since the routers last forgot anything
-  std::map<std::string, int> cable_limits_;            ///< the largest IP packet, by interface
-  int moves_ = 0;                                      ///< see Testbed::moves()
+  std::map<std::pair<Mac, Ip>, int> taken_questions_;        ///< how often, since the last move of a port
+  std::map<std::string, int> cable_limits_;                  ///< the largest IP packet, by interface
+  int moves_ = 0;                                            ///< see Testbed::moves()
   std::uint16_t knock_port_ = 0;       ///< of the latest packet that ovn-controller must reject
   std::map<int, std::size_t> knocks_;  ///< the chassis that have not done that yet, by that port
 };
