@@ -9,11 +9,11 @@
 namespace kiln {
 
 inline bool turns_on(std::string_view value) {
-  return value.size() == 4 && lower_case(value) == "true";
+  return lower_case(value) == "true";
 }
 
 inline bool turns_off(std::string_view value) {
-  return value.size() == 5 && lower_case(value) == "false";
+  return lower_case(value) == "false";
 }
 
 }  // namespace kiln

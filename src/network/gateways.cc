@@ -107,8 +107,12 @@ bool redirects_by_bridge(const Row& port) {
          lower_case(port.option("redirect-type")) == "bridged";
 }
 
+bool belongs_to_gateway(const Model& model, const Row& port) {
+  return !port.parent->option("chassis").empty() || is_gateway_port(model, port);
+}
+
 bool is_distributed(const Model& model, const Row& port) {
-  return port.parent->option("chassis").empty() && !is_gateway_port(model, port) &&
+  return !belongs_to_gateway(model, port) &&
          // OVN ignores this option unless the router has exactly one gateway port.
          (!turns_on(port.option("reside-on-redirect-chassis")) ||
           gateways_of(model, *port.parent).size() != 1);

@@ -66,6 +66,8 @@ std::set<Prefix> networks_behind(const Model& model, const Row& router);
 
 /// True if other chassis send the traffic of this gateway port to its chassis over the physical network.
 bool redirects_by_bridge(const Row& port);
+/// True for a gateway port, and for every port of a gateway router.
+bool belongs_to_gateway(const Model& model, const Row& port);
 /// True if each node routes over this router port for its own guests.
 bool is_distributed(const Model& model, const Row& port);
 /// A switch with a load balancer tracks the connections on its physical network, and one with ACLs drops the

@@ -170,7 +170,7 @@ class Protection {
   bool is_part_of_holder(const network::Row& row) const {
     if (row.kind == &catalog::logical_switch_port()) return !is_host_port(row);
     if (row.kind != &catalog::logical_router_port()) return row.kind != &catalog::nat();
-    return is_gateway_port(model_, row) || !peer_of(row).empty() || !row.parent->option("chassis").empty();
+    return belongs_to_gateway(model_, row) || !peer_of(row).empty();
   }
 
   void keep(const network::Row& row, const std::string& why) {

@@ -48,7 +48,7 @@ std::string without_places(std::string text) {
 /// Returns why an outcome cannot be compared.
 std::optional<std::string> doubt_of(const Outcome& outcome) {
   if (outcome.verdict == Verdict::unknown) return without_places(outcome.reason);
-  if (outcome.proviso && outcome.proviso->in_short.empty()) return outcome.proviso->reason;
+  if (outcome.proviso && outcome.proviso->hides_other_ways) return outcome.proviso->reason;
   return std::nullopt;
 }
 

@@ -300,10 +300,11 @@ void Hosts::transmit(const Packet& packet, Conversation& conversation) {
                       : forwarding_.only_router_to(hop.neighbour, hop.on);
   if (gateway != nullptr &&
       std::ranges::none_of(gateway->networks, [&](const Prefix& own) { return own.contains(frame.source); }))
-    attempt.proviso = {
-        fmt::format("it works only if a physical router is on the network of switch {}; to route it through "
-                    "OVN, list the target's network in `inbound` of the uplink",
-                    network_.switches().at(hop.on).label)};
+    attempt.proviso = {.reason = fmt::format(
+                           "it works only if a physical router is on the network of switch {}; to route it "
+                           "through OVN, list the target's network in `inbound` of the uplink",
+                           network_.switches().at(hop.on).label),
+                       .hides_other_ways = true};
   const Neighbour neighbour{hop.interface, hop.vlan, hop.neighbour};
   const bool is_forwarded = !frame.bytes.empty();
   if (!hop.mac && hop.neighbour.is_link_local() && !neighbours_.contains(neighbour))

@@ -211,8 +211,7 @@ const RouterLink* Forwarding::only_router_on(const Uuid& on, const Ip& like) con
     for (const HostAddress& address : guest->addresses)
       if (address.ip.v6 == like.v6 && address.routes) return only_router_to(address.ip, on);
   const auto may_lead_outside = [&](const RouterLink& link) {
-    return !link.row->parent->option("chassis").empty() || is_gateway_port(network().model(), *link.row) ||
-           has_physical_next_hop(link, network());
+    return belongs_to_gateway(network().model(), *link.row) || has_physical_next_hop(link, network());
   };
   if (each.localnets.empty() || each.routers.empty() || std::ranges::any_of(each.routers, may_lead_outside))
     return nullptr;

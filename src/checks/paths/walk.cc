@@ -477,8 +477,7 @@ class Forwarding::Walk {
     if (!may_continue(state) || port == nullptr) return;
     note(port, state);
     // A distributed router translates sources only on its gateway ports.
-    if (!port->parent->option("chassis").empty() || network::is_gateway_port(model_, *port))
-      add_translated_sources(*port->parent, state);
+    if (belongs_to_gateway(model_, *port)) add_translated_sources(*port->parent, state);
     if (const network::Row* peer = model_.named(catalog::logical_router_port(), peer_of(*port)))
       return enter_router(*peer->parent, peer, state);
     const auto link = forwarding_.links_.find(port);

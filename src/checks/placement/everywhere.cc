@@ -187,9 +187,8 @@ Outcome Everywhere::combine(std::vector<Trial> trials, const std::vector<Layout>
   std::ranges::stable_sort(trials, {}, &Trial::layout);
   trials.erase(std::ranges::unique(trials, {}, &Trial::layout).begin(), trials.end());
   const auto verdict_of = [](const Trial& trial) { return trial.outcome.verdict; };
-  auto works = std::ranges::find_if(trials, [&](const Trial& trial) {
-    return verdict_of(trial) == Verdict::allow && !trial.outcome.proviso;
-  });
+  auto works =
+      std::ranges::find_if(trials, [&](const Trial& trial) { return trial.outcome.is_allowed_outright(); });
   if (works == trials.end()) works = std::ranges::find(trials, Verdict::allow, verdict_of);
   const bool is_mixed = works != trials.end() && std::ranges::count(trials, Verdict::deny, verdict_of) > 0;
   // The most telling trial is the one that keeps both `allow` and `deny` from passing, or that got farthest.

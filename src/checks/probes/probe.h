@@ -174,8 +174,8 @@ struct Sent {
 /// Why a connection that works in the sandbox may not work on the nodes. Neither `allow` nor `deny` passes.
 struct Proviso {
   std::string reason;
-  /// For a comparison. It is empty if this way may hide what the other ways do, which leaves that undecided.
-  std::string_view in_short = {};
+  std::string_view in_short = {};  ///< for a comparison
+  bool hides_other_ways = false;   ///< so a comparison is undecided
 
   bool operator==(const Proviso&) const = default;
 };
@@ -195,6 +195,8 @@ struct Outcome : Sent {
   std::vector<Placement> placements = {};
   /// If it is denied in one placement, and works in another: the outcome there, whose reason names both.
   std::shared_ptr<const Outcome> working = {};
+
+  bool is_allowed_outright() const { return verdict == Verdict::allow && !proviso; }
 };
 
 inline Outcome without_packets(Verdict verdict, std::string reason) {

@@ -13,9 +13,7 @@ namespace kiln::checks {
 namespace {
 
 bool works_entirely(const Examination& result) {
-  const auto is_allowed = [](const ProbeResult& one) {
-    return one.outcome.verdict == Verdict::allow && !one.outcome.proviso;
-  };
+  const auto is_allowed = [](const ProbeResult& one) { return one.outcome.is_allowed_outright(); };
   return is_allowed(result) && result.problem.empty() && std::ranges::all_of(result.variants, is_allowed);
 }
 

@@ -16,7 +16,7 @@ from .shrink import shrink
 from .truth import World
 
 MOST_CRASHES = 3  # on one network
-LATER_SWITCH = "25.03"  # the release whose ovs-vswitchd takes the last turn
+SPARE_SWITCH = "25.03"  # a release whose ovs-vswitchd does not have that fault; it takes the last turn
 
 
 @dataclasses.dataclass
@@ -183,7 +183,7 @@ def judge_until_crash(world, seeds, directory, shrinks, claims):
 def judge_seeds(seeds, release, directory, shrinks=False, claims=10):
     tallies, due, crashed = Tallies(), list(seeds), []
     while due:
-        switch_from = LATER_SWITCH if crashed.count(due[0]) == MOST_CRASHES - 1 else None
+        switch_from = SPARE_SWITCH if crashed.count(due[0]) == MOST_CRASHES - 1 else None
         some = due[:1] if switch_from else list(due)
         if switch_from:
             print(f"network {due[0]} gets the ovs-vswitchd of {switch_from}", flush=True)
