@@ -85,9 +85,9 @@ void note_entry_nodes(CheckResult& check) {
   const auto has_entry = [](const Placement& placement) { return !placement.entry_node.empty(); };
   for (const ProbeResult& result : check.probes)
     if (!check.is_expected(result) && std::ranges::any_of(result.outcome.placements, has_entry))
-      add_once(
-          check.notes,
-          "every node routes the source's network, so the physical switches may deliver its request to any");
+      add_once(check.notes,
+               "the router runs on every node of the source's physical network, so a request may enter at "
+               "any of them");
 }
 
 /// Without router advertisements, a guest does not ask for its IPv6 address.
@@ -250,7 +250,7 @@ std::string short_cause_text(const Outcome& outcome) {
   if (!outcome.path || !outcome.path->decided_by) return "";
   const Hop& hop = *outcome.path->decided_by;
   const char* const passing =
-      outcome.verdict == Verdict::unknown ? "in the sandbox, it passed" : "allowed by";
+      outcome.verdict == Verdict::unknown ? "in the sandbox, it went through" : "allowed by";
   const char* const verb = outcome.reached == Reached::source_again    ? passing
                            : hop.drops                                 ? "dropped by"
                            : outcome.reached == Reached::wrong_address ? "translated by"

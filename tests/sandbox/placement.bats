@@ -194,6 +194,14 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   shows "only if a physical router is on the network of switch v"
 }
 
+@test "a route with a link-local next hop shows a physical router" {
+  add 'switches.six = { subnet = "2001:db8:1::/64", router = "q", ports.p.ip = "2001:db8:1::11" }' 'switches.up.physnet = "public"' \
+    'routers.q.ports.up = { switch = "up", networks = ["2001:db8:ffff::2/64"] }' \
+    'routers.q.routes.default = { ip-prefix = "::/0", nexthop = "fe80::1", output-port = "q-up" }'
+  check 2001:db8:aaaa::7 six/p allow
+  run -0 kiln test
+}
+
 @test "a source port that gets through only by a physical router on a routed VLAN leaves an allowance undecided" {
   add "${uplink/sandbox/n1}" 'switches.v = { physnet = "public", vlan = 110, subnet = "198.19.0.0/24", mtu = 1400, router = "q", ports.v1 = {} }' \
     'routers.q.uplink = [{ physnet = "public", vlan = 30, address = "198.18.30.3/24", gateway = "198.18.30.1", nodes = ["n1"], inbound = ["198.19.0.0/24"] }]'
@@ -213,7 +221,7 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   for release in "${releases[@]}"; do
     run -1 kiln test --ovn "$release" --json-into result.json
     shows "partly allowed: with the request entering at a node without a gateway"
-    shows "every node routes the source's network"
+    shows "the router runs on every node of the source's physical network"
     [ "$(jq -c '[.checks[].result]' result.json)" = '["failed","passed"]' ]
     [ "$(jq -r '[.checks[0].probes[0].placements[] | "\(.entry_node):\(.verdict)"] | unique | join(", ")' result.json)" = \
       "n1:deny, other node 1:partial" ]

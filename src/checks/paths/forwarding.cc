@@ -22,12 +22,21 @@ std::optional<End> host_at(const Uuid& datapath, bool v6, const Network& network
   return std::nullopt;
 }
 
-bool has_physical_next_hop(const RouterLink& link, const Network& network) {
-  return std::ranges::any_of(network.routes(), [&](const Route& route) {
+bool has_physical_next_hop(const RouterLink& link, const Forwarding& forwarding) {
+  const Network& network = forwarding.network();
+  const auto is_in_subnet = [&](const Route& route) {
     return network.is_outside(route.next_hop) && std::ranges::any_of(link.networks, [&](const Prefix& own) {
              return own.contains(route.next_hop);
            });
-  });
+  };
+  // A route that names its port may have any next hop, such as a link-local one.
+  const auto leaves_here = [&](const network::RoutingTable::Entry& route) {
+    return route.port == link.row && route.next_hop && network.is_outside(*route.next_hop) &&
+           std::ranges::count(network.switches().at(link.port.on).hosts, *route.next_hop,
+                              &Port::link_local) == 0;
+  };
+  return std::ranges::any_of(network.routes(), is_in_subnet) ||
+         std::ranges::any_of(forwarding.routing_table(*link.row->parent).entries(), leaves_here);
 }
 
 }  // namespace
@@ -199,7 +208,7 @@ const RouterLink* Forwarding::only_router_to(const Ip& address, const std::optio
         guest->address(address).value_or(HostAddress{}).routes.value_or(std::vector<HostRoute>());
     for (const RouterLink& link : on.routers)
       if (std::ranges::any_of(routes, [&](const HostRoute& route) { return link.takes_default(route); }) &&
-          !has_physical_next_hop(link, network()))
+          !has_physical_next_hop(link, *this))
         return &link;
   }
   return nullptr;
@@ -211,7 +220,7 @@ const RouterLink* Forwarding::only_router_on(const Uuid& on, const Ip& like) con
     for (const HostAddress& address : guest->addresses)
       if (address.ip.v6 == like.v6 && address.routes) return only_router_to(address.ip, on);
   const auto may_lead_outside = [&](const RouterLink& link) {
-    return belongs_to_gateway(network().model(), *link.row) || has_physical_next_hop(link, network());
+    return belongs_to_gateway(network().model(), *link.row) || has_physical_next_hop(link, *this);
   };
   if (each.localnets.empty() || each.routers.empty() || std::ranges::any_of(each.routers, may_lead_outside))
     return nullptr;
