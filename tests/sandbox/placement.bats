@@ -194,6 +194,19 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   shows "only if a physical router is on the network of switch v"
 }
 
+@test "a VLAN of a gateway router is a way in from the outside only if a route or a NAT address shows that" {
+  add 'routers.r.options.chassis = "n1"' 'switches.up.physnet = "public"' 'switches.v = { physnet = "trunk", vlan = 20 }' \
+    'routers.r.ports.up = { switch = "up", networks = ["203.0.113.2/24"] }' 'routers.r.ports.v = { switch = "v", networks = ["172.20.0.1/24"] }' \
+    'routers.r.routes.default = { ip-prefix = "0.0.0.0/0", nexthop = "203.0.113.1" }'
+  check 198.51.100.7 a/a1 allow
+  run -0 kiln test
+  add "routers.r.policies.closed = { priority = 10, action = 'drop', match = 'inport == \"r-up\"' }"
+  run -1 kiln test
+  shows "undecided: it works only if a physical router is on the network of switch v"
+  add 'routers.r.nat.in = { type = "dnat", external-ip = "172.20.0.9", logical-ip = "10.0.1.11" }'
+  run -0 kiln test
+}
+
 @test "a route with a link-local next hop shows a physical router" {
   add 'switches.six = { subnet = "2001:db8:1::/64", router = "q", ports.p.ip = "2001:db8:1::11" }' 'switches.up.physnet = "public"' \
     'routers.q.ports.up = { switch = "up", networks = ["2001:db8:ffff::2/64"] }' \

@@ -22,6 +22,16 @@ std::optional<End> host_at(const Uuid& datapath, bool v6, const Network& network
   return std::nullopt;
 }
 
+/// A gateway router does not mark its outer ports, but it has its NAT addresses on them.
+bool is_outer_link(const RouterLink& link, const network::Model& model) {
+  const auto is_on_link = [&](const auto& rule) {
+    return std::ranges::any_of(link.networks, [&](const Prefix& own) { return own.contains(rule.first); });
+  };
+  return is_gateway_port(model, *link.row) ||
+         (belongs_to_gateway(model, *link.row) &&
+          std::ranges::any_of(model.nat_of(*link.row->parent), is_on_link));
+}
+
 bool has_physical_next_hop(const RouterLink& link, const Forwarding& forwarding) {
   const Network& network = forwarding.network();
   const auto is_in_subnet = [&](const Route& route) {
@@ -220,7 +230,7 @@ const RouterLink* Forwarding::only_router_on(const Uuid& on, const Ip& like) con
     for (const HostAddress& address : guest->addresses)
       if (address.ip.v6 == like.v6 && address.routes) return only_router_to(address.ip, on);
   const auto may_lead_outside = [&](const RouterLink& link) {
-    return belongs_to_gateway(network().model(), *link.row) || has_physical_next_hop(link, *this);
+    return is_outer_link(link, network().model()) || has_physical_next_hop(link, *this);
   };
   if (each.localnets.empty() || each.routers.empty() || std::ranges::any_of(each.routers, may_lead_outside))
     return nullptr;
