@@ -89,9 +89,8 @@ std::string flaw_of_gateway(const Offer& offer, const Port& port, const Ip& addr
                             const Forwarding& forwarding) {
   const Network& network = forwarding.network();
   const std::vector<RouterLink>& routers = network.switches().at(port.on).routers;
-  const bool has_router = std::ranges::any_of(routers, [&](const RouterLink& link) {
-    return std::ranges::any_of(link.networks, [&](const Prefix& own) { return own.contains(address); });
-  });
+  const bool has_router =
+      std::ranges::any_of(routers, [&](const RouterLink& link) { return link.has_in_subnet(address); });
   const bool has_configured = configured_offer(port, network).router.has_value();
   if (!offer.gateway) return has_router || has_configured ? "the offer has no default gateway" : "";
   // A subnet without a router offers no working gateway, and needs none.

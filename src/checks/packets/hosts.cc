@@ -298,11 +298,10 @@ void Hosts::transmit(const Packet& packet, Conversation& conversation) {
   if (hop.source_mac == kOutsideMac && network_.switches().contains(hop.on) && !frame.source.is_link_local())
     gateway = hop.mac ? forwarding_.only_router_on(hop.on, frame.source)
                       : forwarding_.only_router_to(hop.neighbour, hop.on);
-  if (gateway != nullptr &&
-      std::ranges::none_of(gateway->networks, [&](const Prefix& own) { return own.contains(frame.source); }))
+  if (gateway != nullptr && !gateway->has_in_subnet(frame.source))
     attempt.proviso = {.reason = fmt::format(
                            "it works only if a physical router is on the network of switch {}; to route it "
-                           "through OVN, list the target's network in `inbound` of the uplink",
+                           "through a router's `uplink` instead, list the target's network in its `inbound`",
                            network_.switches().at(hop.on).label),
                        .hides_other_ways = true};
   const Neighbour neighbour{hop.interface, hop.vlan, hop.neighbour};

@@ -24,9 +24,7 @@ std::optional<End> host_at(const Uuid& datapath, bool v6, const Network& network
 
 /// A gateway router does not mark its outer ports, but it has its NAT addresses on them.
 bool is_outer_link(const RouterLink& link, const network::Model& model) {
-  const auto is_on_link = [&](const auto& rule) {
-    return std::ranges::any_of(link.networks, [&](const Prefix& own) { return own.contains(rule.first); });
-  };
+  const auto is_on_link = [&](const auto& rule) { return link.has_in_subnet(rule.first); };
   return is_gateway_port(model, *link.row) ||
          (belongs_to_gateway(model, *link.row) &&
           std::ranges::any_of(model.nat_of(*link.row->parent), is_on_link));
@@ -35,9 +33,7 @@ bool is_outer_link(const RouterLink& link, const network::Model& model) {
 bool has_physical_next_hop(const RouterLink& link, const Forwarding& forwarding) {
   const Network& network = forwarding.network();
   const auto is_in_subnet = [&](const Route& route) {
-    return network.is_outside(route.next_hop) && std::ranges::any_of(link.networks, [&](const Prefix& own) {
-             return own.contains(route.next_hop);
-           });
+    return network.is_outside(route.next_hop) && link.has_in_subnet(route.next_hop);
   };
   // A route that names its port may have any next hop, such as a link-local one.
   const auto leaves_here = [&](const network::RoutingTable::Entry& route) {

@@ -185,9 +185,7 @@ void Network::index_physical_owners() {
   for (const auto& [router, ip] : router_addresses_)
     for (auto [at, end] = physical_switches.equal_range(router); at != end; ++at)
       for (const RouterLink& link : switches_.at(at->second).routers)
-        if (link.router == router &&
-            std::ranges::any_of(link.networks, [&](const Prefix& own) { return own.contains(ip); }))
-          physical_owners_.emplace(ip, at->second);
+        if (link.router == router && link.has_in_subnet(ip)) physical_owners_.emplace(ip, at->second);
   for (const auto& [ip, port] : owners_)
     if (const Uuid& on = port->on; !switches_.at(on).localnets.empty()) physical_owners_.emplace(ip, on);
   outside_macs_.insert(kOutsideMac);
@@ -348,9 +346,7 @@ bool Network::needs_route_back(Mac router_mac, const Ip& source, const Ip& desti
     for (const RouterLink& link : each->routers)
       if (link.mac == router_mac)
         return !turns_on(option_in(row_of("Logical_Router", link.router), "dynamic-routing")) &&
-               std::ranges::none_of(link.networks, [&](const Prefix& own) {
-                 return own.contains(destination) || own.contains(source);
-               });
+               !link.has_in_subnet(destination) && !link.has_in_subnet(source);
   return false;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
@@ -26,6 +27,9 @@ struct RouterLink {
   Port port = {};                     ///< the switch port that leads to it, with the router's addresses
   bool is_distributed = false;        ///< see network::is_distributed()
 
+  bool has_in_subnet(const Ip& ip) const {
+    return std::ranges::any_of(networks, [&](const Prefix& own) { return own.contains(ip); });
+  }
   /// True if this is a default route by that router port.
   bool takes_default(const HostRoute& route) const {
     return route.prefix.length == 0 && route.gateway &&
