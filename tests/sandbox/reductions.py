@@ -90,7 +90,10 @@ def denials(configuration, dice):
 
 
 def is_valid(configuration, directory):
-    Path(directory, "kiln.toml").write_text(tomli_w.dumps(as_written(configuration)))
+    try:
+        Path(directory, "kiln.toml").write_text(tomli_w.dumps(as_written(configuration)))
+    except LookupError:  # an uplink lacks a key that is needed to write it out
+        return False
     return subprocess.run([os.environ["KILN"], "validate"], cwd=directory, capture_output=True, check=False).returncode == 0
 
 
