@@ -248,15 +248,27 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   run -0 kiln test
 }
 
-@test "redirection over the physical network is undecided until each node has its own MAC address" {
+bridged_gateway() {
   add 'switches.up.physnet = "public"' 'routers.r.routes.default = { ip-prefix = "0.0.0.0/0", nexthop = "203.0.113.1" }' \
     'routers.r.nat.out = { type = "snat", external-ip = "203.0.113.2", logical-ip = "10.0.0.0/8" }' \
-    'routers.r.ports.up = { switch = "up", networks = ["203.0.113.2/24"], options.redirect-type = "bridged", gateway-chassis.n1 = { chassis-name = "n1", priority = 1 } }' \
-    'switches.a.ports.a1.options.requested-chassis = "n1"'
+    'routers.r.ports.up = { switch = "up", networks = ["203.0.113.2/24"], options.redirect-type = "bridged", gateway-chassis.n1 = { chassis-name = "n1", priority = 1 } }'
+}
+
+@test "nodes that kiln does not know are assumed to have the MAC addresses that redirection needs" {
+  bridged_gateway
+  check a/a1 198.51.100.7 allow
+  run -0 kiln test
+  shows "it assumes that each node has its own address for the physical network public in ?ovn-chassis-mac-mappings"
+}
+
+@test "redirection over the physical network is undecided until each node has its own MAC address" {
+  bridged_gateway
+  add 'switches.a.ports.a1.options.requested-chassis = "n1"'
   check a/a1 198.51.100.7 allow
   run -0 kiln test
   nodes 1
   run -0 kiln test
+  [[ $output != *"it assumes"* ]]
   add 'nodes.n2.address = "192.0.2.12"' 'nodes.n3.address = "192.0.2.13"'
   run -1 kiln test
   shows "undecided*router port r/up*each node needs its own address for the physical network public in ?ovn-chassis-mac-mappings"

@@ -192,8 +192,8 @@ std::set<std::pair<Number, Number>> elements_of(const std::string& set, const An
 }  // namespace
 
 bool have_other_chassis(const Versions<const Network*>& networks, const std::set<std::string>& down) {
-  const Chassis before(networks.before->desired(), down);
-  const Chassis after(networks.after->desired(), down);
+  const Chassis before(*networks.before, down);
+  const Chassis after(*networks.after, down);
   return !before.is_equipped_like(after) ||
          std::ranges::any_of(chassis_named_in(networks.after->tables()), [&](const std::string& name) {
            return !name.empty() && (before.is_up(name) != after.is_up(name) ||

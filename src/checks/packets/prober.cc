@@ -178,19 +178,19 @@ void Prober::note_tracking(const Course& course, Way& way, const Probe& probe) c
 
 /// A node without an address of its own redirects with that of the gateway port. The physical switches then
 /// deliver the gateway's traffic to that node, whichever guest has sent.
-void Prober::note_redirection(const Course& course, Way& way) const {
+void Prober::note_redirection(const Course& course, Way& way, Trial& trial) const {
   const Chassis& nodes = testbed_.chassis();
   for (const network::Row* const port : course.rows) {
-    if (!way.doubt.empty() || !redirects_by_bridge(*port)) continue;
-    const std::vector<network::Gateway> gateways = gateways_of(network_.model(), *port->parent);
-    if (gateways.size() != 1 || gateways.front().port != port) continue;
-    for (const network::Link* const link : outer_links(network_.model(), gateways.front()))
-      for (const Localnet& localnet : network_.switches().at(link->on->uuid).localnets) {
-        if (!nodes.lacks_own_mac(localnet.physnet, active_node(gateways.front(), nodes))) continue;
-        way.doubt = fmt::format(
-            "{} has `redirect-type = \"bridged\"`, so each node needs its own address for the physical "
-            "network {} in `ovn-chassis-mac-mappings`",
-            network_.title_of(*port), localnet.physnet);
+    if (!redirects_by_bridge(*port)) continue;
+    for (const network::Gateway& gateway : gateways_of(network_.model(), *port->parent))
+      for (const std::string& physnet : physnets_of_redirection(gateway, network_)) {
+        const std::string address =
+            "its own address for the physical network " + physnet + " in `ovn-chassis-mac-mappings`";
+        if (way.is_open && !std::ranges::all_of(nodes.hosts(), Chassis::has_name))
+          trial.assumptions.insert("it assumes that each node has " + address);
+        if (!way.doubt.empty() || !nodes.lacks_own_mac(physnet, active_node(gateway, nodes))) continue;
+        way.doubt = fmt::format("{} has `redirect-type = \"bridged\"`, so each node needs {}",
+                                network_.title_of(*port), address);
         way.doubts_denial = false;
       }
   }
@@ -232,7 +232,7 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
           way.choices);
     note_balancers(course, way, trial);
     note_tracking(course, way, probe);
-    note_redirection(course, way);
+    note_redirection(course, way, trial);
     one_sided_.watch(probe, course);
     avoid_source_ports(course);
     if (network_.ports().contains(course.hop.interface)) labels.insert(course.hop.interface);

@@ -66,7 +66,7 @@ class Prober {
   std::optional<Outcome> prepare(Trial& trial, std::set<std::string>& labels);
   void note_balancers(const Course& course, Way& way, Trial& trial) const;
   void note_tracking(const Course& course, Way& way, const Probe& probe) const;
-  void note_redirection(const Course& course, Way& way) const;
+  void note_redirection(const Course& course, Way& way, Trial& trial) const;
   void avoid_source_ports(const Course& course);
   bool is_open(const Course& course) const;
   void add_attempts(Trial& trial) const;

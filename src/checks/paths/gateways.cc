@@ -33,6 +33,17 @@ std::vector<std::string> bindings_of(const network::Gateway& gateway, const netw
   return names;
 }
 
+std::set<std::string> physnets_of_redirection(const network::Gateway& gateway, const Network& network) {
+  std::set<std::string> physnets;
+  if (gateway.port == nullptr || !redirects_by_bridge(*gateway.port) ||
+      gateways_of(network.model(), *gateway.router).size() != 1)
+    return physnets;
+  for (const network::Link* const link : outer_links(network.model(), gateway))
+    for (const Localnet& localnet : network.switches().at(link->on->uuid).localnets)
+      physnets.insert(localnet.physnet);
+  return physnets;
+}
+
 std::vector<AffectedGateway> affected_gateways(const network::Model& model, const Chassis& chassis) {
   std::vector<AffectedGateway> gateways;
   for (const network::Row& router : model.all(catalog::logical_router()))

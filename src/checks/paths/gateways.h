@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/uuid.h"
+#include "checks/paths/network.h"
 #include "checks/testbed/adapt.h"
 #include "network/gateways.h"
 
@@ -32,6 +33,9 @@ Candidates candidates_of(const std::vector<Candidate>& ranked, const Chassis& ch
 std::string active_node(const network::Gateway& gateway, const Chassis& chassis);
 /// The logical ports that the chassis of a gateway claims.
 std::vector<std::string> bindings_of(const network::Gateway& gateway, const network::Model& model);
+/// The physical networks over which other nodes send to this gateway port, if it has `redirect-type =
+/// "bridged"`.
+std::set<std::string> physnets_of_redirection(const network::Gateway& gateway, const Network& network);
 
 /// A gateway router or distributed gateway port that has a stopped candidate.
 struct AffectedGateway {

@@ -7,6 +7,8 @@
 
 #include "base/option_flag.h"
 #include "base/text.h"
+#include "catalog/catalog.h"
+#include "checks/paths/gateways.h"
 #include "checks/paths/network.h"
 #include "health/works.h"
 #include "model/bgp.h"
@@ -32,8 +34,9 @@ Equipment Equipment::on(const std::set<std::string>& physnets) const {
   return part;
 }
 
-Chassis::Chassis(const Desired& configuration, std::set<std::string> down, const engine::LiveRows* live)
+Chassis::Chassis(const Network& network, std::set<std::string> down, const engine::LiveRows* live)
     : down_(std::move(down)) {
+  const Desired& configuration = network.desired();
   const Desired& desired = configuration.simulated_hosts ? *configuration.simulated_hosts : configuration;
   knows_all_ = desired.mode() == Mode::hosts;
   for (const auto& [name, node] : desired.nodes) add_node(node);
@@ -55,6 +58,9 @@ Chassis::Chassis(const Desired& configuration, std::set<std::string> down, const
                              });
   if (knows_all_ ? may_have_more && hosts_.size() < 2 : hosts_.size() < 2 || host_names_.empty())
     hosts_.insert(hosts_.end(), {"other node 1", "other node 2"});
+  for (const network::Row& router : network.model().all(catalog::logical_router()))
+    for (const network::Gateway& gateway : gateways_of(network.model(), router))
+      of_unknown_nodes_.with_own_mac.merge(physnets_of_redirection(gateway, network));
 }
 
 void Chassis::add_node(const NodeSpec& spec) {
@@ -155,7 +161,7 @@ bool Chassis::any_is_up(const std::string& names) const {
 
 Equipment Chassis::equipment_of(const std::string& node) const {
   const auto found = nodes_.find(node);
-  if (found == nodes_.end()) return {};
+  if (found == nodes_.end()) return of_unknown_nodes_;
   Equipment equipment{.with_own_mac = found->second.with_own_mac};
   std::ranges::set_difference(mapped_, found->second.physnets,
                               std::inserter(equipment.unmapped, equipment.unmapped.end()));
@@ -165,7 +171,7 @@ Equipment Chassis::equipment_of(const std::string& node) const {
 bool Chassis::lacks_own_mac(const std::string& physnet, const std::string& except) const {
   return std::ranges::any_of(hosts_, [&](const std::string& node) {
     const Equipment equipment = equipment_of(node);
-    return has_name(node) && node != except && !equipment.unmapped.contains(physnet) &&
+    return node != except && !equipment.unmapped.contains(physnet) &&
            !equipment.with_own_mac.contains(physnet);
   });
 }

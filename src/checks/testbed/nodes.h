@@ -13,6 +13,7 @@
 
 namespace kiln::checks {
 
+class Network;
 struct Switch;
 
 /// The settings in which nodes can differ, and that decide how they forward.
@@ -30,7 +31,7 @@ class Chassis {
  public:
   /// If the configuration has nodes and runs its own databases, only its nodes can be up. Otherwise kiln does
   /// not know all chassis, and assumes that any name exists. `down` overrides both.
-  Chassis(const Desired& configuration, std::set<std::string> down, const engine::LiveRows* live = nullptr);
+  Chassis(const Network& network, std::set<std::string> down, const engine::LiveRows* live = nullptr);
 
   bool is_stopped(const std::string& name) const { return down_.contains(name); }
   bool is_up(const std::string& name) const;
@@ -52,8 +53,9 @@ class Chassis {
   /// The nodes that a guest can run on. Two without a name stand for those that kiln does not know.
   const std::vector<std::string>& hosts() const { return hosts_; }
   static bool has_name(const std::string& node) { return !node.starts_with("other node "); }
+  /// A node that kiln does not know has what the rows need of every node.
   Equipment equipment_of(const std::string& node) const;
-  /// True if a known node other than `except` has this physical network, but no MAC address of its own there.
+  /// True if a node other than `except` has this physical network, but no MAC address of its own there.
   bool lacks_own_mac(const std::string& physnet, const std::string& except) const;
   /// True if a guest of this switch can run there. One of a physical network needs a node that has it.
   bool suits(const std::string& node, const Switch& on) const;
@@ -88,6 +90,7 @@ class Chassis {
   std::vector<std::string> hosts_;
   std::set<std::string> datapaths_;
   std::set<std::string> mapped_;  ///< the physical networks of any node
+  Equipment of_unknown_nodes_;
   std::map<std::string, int> mtus_;
   std::string encap_ = "geneve";
   int tunnel_overhead_ = 0;

@@ -96,9 +96,9 @@ void add_rows_of_incomplete_routers(const network::Model& model, std::vector<hea
 Testbed::Testbed(const Content& content, TestbedOptions options, ovsdb::Tables expected)
     : content_(content),
       options_(std::move(options)),
-      chassis_(content.desired, options_.down, content.live),
       expected_(std::make_shared<const Network>(std::move(expected), content.desired)),
-      network_(expected_) {}
+      network_(expected_),
+      chassis_(*expected_, options_.down, content.live) {}
 
 Result<std::unique_ptr<Testbed>> Testbed::prepare(const Content& content, const TestbedOptions& options) {
   KILN_TRY_ASSIGN(ovsdb::Tables tables,

@@ -163,12 +163,12 @@ class Testbed {
   Content content_;
   std::optional<sandbox::TemporarySandbox> running_;
   TestbedOptions options_;
-  Chassis chassis_;
   std::unique_ptr<ovsdb::Client> northbound_;
   std::unique_ptr<ovsdb::Client> southbound_;
   std::vector<std::unique_ptr<SandboxChassis>> running_chassis_;
   std::shared_ptr<const Network> expected_;
   std::shared_ptr<const Network> network_;
+  Chassis chassis_;
   std::vector<health::RejectedRow> not_applied_;
   Failover failover_;
   Wire wire_;

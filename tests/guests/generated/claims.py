@@ -74,6 +74,11 @@ def subnets(configuration):
     return {ipaddress.ip_network(subnet) for switch in configuration["switches"].values() for subnet in switch.get("subnet", [])}
 
 
+def redirects_by_bridge(configuration):
+    return any(uplink.get("options", {}).get("redirect-type") == "bridged"
+               for router in configuration.get("routers", {}).values() for uplink in router.get("uplink", []))
+
+
 def has_multipath(configuration):
     return any("routes" in router for router in configuration.get("routers", {}).values())
 

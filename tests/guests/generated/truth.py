@@ -54,6 +54,9 @@ class World:
             bed.remove(guest)
         bed.outside.forget_routes()
         bed.apply({"cluster": configuration["cluster"]}, "--allow-delete=100000")
+        for number, chassis in enumerate(bed.chassis.values(), 1):
+            own_mac = f"public:0a:00:00:00:01:{number:02x}"  # such a gateway port needs one, and kiln says that it assumes it
+            chassis.configure({"ovn-chassis-mac-mappings": own_mac if read.redirects_by_bridge(configuration) else ""})
         self.change(configuration)
         for vip, next_hop in read.private_vips(configuration):
             bed.outside.add_route(vip, next_hop, for_hosts_only=True)
