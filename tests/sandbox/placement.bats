@@ -406,6 +406,21 @@ bridged_gateway() {
   jq -e 'any(.undecided[]; (.targets | index("a/a1")) and (.condition | contains("only if a physical router")))' result.json
 }
 
+@test "a doubt that only names another node is no change, but one with another cause is" {
+  nodes 1 2
+  drop_by_group 'inport == @one && tcp.dst == 22'
+  acl a open to-lport 50 'tcp.dst == 22' allow
+  acl a closed to-lport 50 'tcp.dst == 22' drop
+  add 'switches.a.ports.a1.options.requested-chassis = "n1"'
+  commit
+  sed -i 's/requested-chassis = "n1"/requested-chassis = "n2"/' "$file"
+  run -0 kiln test --since HEAD
+  shows "requests from a/a1 to a/a2 on tcp/22 are undecided in both versions: with the source on node n2"
+  sed -i 's/acls.open/acls.other/' "$file"
+  run -1 kiln test --since HEAD
+  shows "whose change kiln cannot decide*a/a1 → a/a2: tcp/22*a/other"
+}
+
 @test "a comparison lists the traffic that SNAT lets through in part, without the doubt of the old version" {
   gateway
   acl a some from-lport 200 'tcp.dst == 22 && tcp.src == 50000' drop

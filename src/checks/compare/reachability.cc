@@ -33,7 +33,8 @@ struct CellFinding {
   std::string detail = {};  ///< which connections work if only some do, or why that is unknown
   bool arrives = false;     ///< the request, whatever becomes of the reply
   std::set<std::string> receivers = {};
-  bool has_proviso = false;  ///< for all connections that work
+  bool has_proviso = false;         ///< for all connections that work
+  std::string cause_of_doubt = {};  ///< `detail` of an unknown access, without what can differ between runs
 };
 
 /// A line of the configuration moves when another is inserted above it.
@@ -64,7 +65,11 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
     finding.detail = std::move(detail);
     return finding;
   };
-  if (const auto doubt = doubt_of(outcome)) return with(Access::unknown, *doubt);
+  const auto undecided = [&](const std::string& doubt, const std::string& cause) {
+    finding.cause_of_doubt = cause.empty() ? doubt : without_places(cause);
+    return with(Access::unknown, doubt);
+  };
+  if (const auto doubt = doubt_of(outcome)) return undecided(*doubt, outcome.cause_of_doubt);
   finding.has_proviso = outcome.proviso.has_value();
   if (outcome.verdict == Verdict::partial && outcome.placements.size() > 1) {
     for (const Placement& placement : outcome.placements)
@@ -85,8 +90,9 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
     return with(Access::some, std::move(detail));
   }
   for (const ProbeResult& variant : result.variants)
-    if (const auto doubt = doubt_of(variant.outcome)) return with(Access::unknown, *doubt);
-  if (!result.problem.empty()) return with(Access::unknown, without_places(result.problem));
+    if (const auto doubt = doubt_of(variant.outcome))
+      return undecided(*doubt, variant.outcome.cause_of_doubt);
+  if (!result.problem.empty()) return undecided(without_places(result.problem), "");
   return with(outcome.verdict == Verdict::allow ? Access::all : Access::none, "");
 }
 
@@ -235,8 +241,8 @@ class Evaluation {
           now.access == Access::unknown || then.detail.empty() || ends_proviso || starts_proviso;
       const std::string condition = condition_of(cell, shows_now ? now.detail : then.detail);
       if (then.access == Access::unknown || now.access == Access::unknown) {
-        (then.detail == now.detail ? unlisted["are undecided in both versions: " + now.detail]
-                                   : undecided[condition])
+        (then.cause_of_doubt == now.cause_of_doubt ? unlisted["are undecided in both versions: " + now.detail]
+                                                   : undecided[condition])
             .push_back(&cell);
       } else if (then.access != now.access) {
         (now.access > then.access ? allowed : denied)[condition].push_back(&cell);

@@ -79,6 +79,7 @@ Result<> Examiner::find_witness(const Probe& probe, Outcome& outcome) {
       traced.verdict = Verdict::unknown;
       traced.reason += ", also when it was repeated, and no rule, route or port security explains that";
     }
+    if (traced.verdict == Verdict::unknown) traced.cause_of_doubt = "an unexplained loss";
     if (traced.verdict != Verdict::deny) {
       outcome = std::move(traced);
       return {};

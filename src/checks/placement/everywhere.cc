@@ -199,6 +199,8 @@ Outcome Everywhere::combine(std::vector<Trial> trials, const std::vector<Layout>
   });
   Outcome outcome = shown.outcome;
   outcome.assumptions = std::move(assumptions);
+  if (outcome.verdict == Verdict::unknown && outcome.cause_of_doubt.empty())
+    outcome.cause_of_doubt = outcome.reason;
   const bool differs = std::ranges::count(trials, outcome.verdict, verdict_of) != std::ssize(trials);
   for (const Trial& trial : differs || layouts.size() == 1 ? trials : std::vector<Trial>())
     outcome.placements.emplace_back(layouts[trial.layout].placement).verdict = trial.outcome.verdict;

@@ -195,6 +195,8 @@ struct Outcome : Sent {
   std::vector<Placement> placements = {};
   /// If it is denied in one placement, and works in another: the outcome there, whose reason names both.
   std::shared_ptr<const Outcome> working = {};
+  /// Why it is undecided, if `reason` also has what can differ between runs: a placement, or how far it got.
+  std::string cause_of_doubt = {};
 
   bool is_allowed_outright() const { return verdict == Verdict::allow && !proviso; }
 };
