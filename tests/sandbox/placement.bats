@@ -406,19 +406,43 @@ bridged_gateway() {
   jq -e 'any(.undecided[]; (.targets | index("a/a1")) and (.condition | contains("only if a physical router")))' result.json
 }
 
-@test "a doubt that only names another node is no change, but one with another cause is" {
-  nodes 1 2
+@test "undecided traffic has changed if the cause of the doubt has, or the result in another placement" {
   drop_by_group 'inport == @one && tcp.dst == 22'
   acl a open to-lport 50 'tcp.dst == 22' allow
   acl a closed to-lport 50 'tcp.dst == 22' drop
-  add 'switches.a.ports.a1.options.requested-chassis = "n1"'
   commit
-  sed -i 's/requested-chassis = "n1"/requested-chassis = "n2"/' "$file"
-  run -0 kiln test --since HEAD
-  shows "requests from a/a1 to a/a2 on tcp/22 are undecided in both versions: with the source on node n2"
-  sed -i 's/acls.open/acls.other/' "$file"
+  for edit in 's/acls.open/acls.other/' '/acls.no/d' '/acls.no/s/drop/allow/'; do
+    git checkout -q "$file"
+    sed -i "$edit" "$file"
+    run -1 kiln test --since HEAD --json-into result.json
+    jq -e 'any(.undecided[]; (.sources | index("a/a1")) and (.targets | index("a/a2")))' result.json
+  done
+}
+
+@test "a doubt about one source port does not hide that all others are newly allowed" {
+  acl a open to-lport 50 'tcp.dst == 22 && tcp.src == 50000' allow
+  acl a closed to-lport 50 'tcp.dst == 22 && tcp.src == 50000' drop
+  acl a ssh to-lport 10 'tcp.dst == 22' drop
+  commit
+  sed -i '/acls.ssh/d' "$file"
   run -1 kiln test --since HEAD
-  shows "whose change kiln cannot decide*a/a1 → a/a2: tcp/22*a/other"
+  shows "whose change kiln cannot decide*b/b1*tcp/22"
+}
+
+@test "an unexplained loss is no change if only its report differs, but is one if it spreads to another node" {
+  bridged_gateway
+  nodes 1 2 3
+  for number in 1 2 3; do add "nodes.n$number.controller-options.ovn-chassis-mac-mappings = 'public:02:00:00:00:00:0$number'"; done
+  for number in 1 2; do add "nodes.n$number.bridges.br-ex = { physnet = 'public', port = 'eth1' }"; done
+  commit
+  sed -i 's/ports.a1.ip/ports.first.ip/' "$file"
+  add 'switches.a.ports.first.moved = "a/a1"' 'switches.up.acls.none = { direction = "to-lport", priority = 1, match = "sctp", action = "drop" }'
+  run -0 kiln test --since HEAD
+  shows "in both versions: *the request arrived at a/*n3 has no bridge for the physical network public"
+  git checkout -q "$file"
+  sed -i '/nodes.n2.bridges/d' "$file"
+  run -1 kiln test --since HEAD
+  shows "whose change kiln cannot decide*n2 has no bridge"
 }
 
 @test "a comparison lists the traffic that SNAT lets through in part, without the doubt of the old version" {

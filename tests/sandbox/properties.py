@@ -52,15 +52,15 @@ class Network:
             assert result["passed"], result["name"]
         return len(members)
 
-    def verdicts(self, configuration):
-        """The verdict on each ordinary connection between two ports."""
+    def probes(self, configuration):
+        """The probe of each ordinary connection between two ports."""
         checks = [{"from": source, "to": target, kind: port or True} for source, target in itertools.permutations(self.ports, 2)
                   for kind, port in [*SERVICES, ("icmp", None)] if families(source, configuration) & families(target, configuration)]
-        return {(probe["from"], probe["to"], ipaddress.ip_address(probe["to_address"]).version, probe["protocol"], probe["port"]): probe["verdict"]
+        return {(probe["from"], probe["to"], ipaddress.ip_address(probe["to_address"]).version, probe["protocol"], probe["port"]): probe
                 for check in self.test(checks, configuration=configuration)["checks"] for probe in check["probes"] if not probe["fields"]}
 
     def edited(self):
-        """The configuration without some of its rules, routes, peerings and translations, and its verdicts."""
+        """The configuration without some of its rules, routes, peerings and translations, and its probes."""
         tables = ("acls", "policies", "routes", "ingress", "egress", "peers", "security-groups", "floating-ips", "inbound")
         parts = [path for path in places(self.configuration) if len(path) > 3 and path[-2] in tables]
         for count in (3, 3, 2, 1, 0):
@@ -68,14 +68,14 @@ class Network:
             for path in self.random.sample(parts, min(count, len(parts))):
                 smaller = without(smaller, path) or smaller
             try:
-                return smaller, self.verdicts(smaller)
+                return smaller, self.probes(smaller)
             except InvalidNetwork:
                 continue
         raise AssertionError("the generated network is invalid")
 
     def comparison(self):
         """`--since` lists the difference of two full runs."""
-        new = self.verdicts(self.configuration)
+        new = self.probes(self.configuration)
         earlier, old = self.edited()
         self.test([], configuration=earlier)
         subprocess.run("git init -q && git add kiln.toml && git -c user.name=t -c user.email=t@example.org commit -qm old",
@@ -85,11 +85,22 @@ class Network:
         for key, gains, loses in (("newly_allowed", new, old), ("newly_denied", old, new)):
             for case in new:
                 listed = [flow for flow in result[key] + result["undecided"] if covers(flow, *case)]
-                has_flipped = (loses[case], gains[case]) in (("deny", "allow"), ("deny", "partial"), ("partial", "allow"), ("unknown", "allow"))
+                has_flipped = has_gained(loses[case], gains[case])
                 count += has_flipped
                 assert listed or not has_flipped, f"{key} lacks {case}"
                 assert has_flipped or all(flow["condition"] for flow in listed), f"{key} has {case}"
         return count
+
+
+def has_gained(one, other):
+    """True if the second probe works better. If both are undecided, the placements with a certain verdict count."""
+    def placements(probe, verdict):
+        return {each["description"] for each in probe["placements"] if each["verdict"] == verdict}
+
+    verdicts = one["verdict"], other["verdict"]
+    if verdicts == ("unknown", "unknown"):
+        return bool(placements(other, "allow") - placements(one, "allow") or placements(one, "deny") - placements(other, "deny"))
+    return verdicts in (("deny", "allow"), ("deny", "partial"), ("partial", "allow"), ("unknown", "allow"))
 
 
 def covers(flow, source, target, version, protocol, port):

@@ -33,8 +33,9 @@ struct CellFinding {
   std::string detail = {};  ///< which connections work if only some do, or why that is unknown
   bool arrives = false;     ///< the request, whatever becomes of the reply
   std::set<std::string> receivers = {};
-  bool has_proviso = false;         ///< for all connections that work
-  std::string cause_of_doubt = {};  ///< `detail` of an unknown access, without what can differ between runs
+  bool has_proviso = false;  ///< for all connections that work
+  /// For an unknown access: the causes of its doubts, and the results that are certain nevertheless.
+  std::set<std::string> evidence = {};
 };
 
 /// A line of the configuration moves when another is inserted above it.
@@ -53,6 +54,16 @@ std::optional<std::string> doubt_of(const Outcome& outcome) {
   return std::nullopt;
 }
 
+void add_evidence(const Outcome& outcome, const std::string& prefix, std::set<std::string>& evidence) {
+  const std::string doubt = doubt_of(outcome).value_or("");
+  evidence.insert(
+      fmt::format("{}{} {}", prefix, to_string(outcome.verdict),
+                  outcome.cause_of_doubt.empty() ? doubt : without_places(outcome.cause_of_doubt)));
+  for (const Placement& placement : outcome.placements)
+    if (placement.verdict != Verdict::unknown)
+      evidence.insert(fmt::format("{}{} with {}", prefix, to_string(placement.verdict), placement.text));
+}
+
 /// `all` if a check that expects `allow` passes, and `none` if one that expects `deny` does.
 CellFinding finding_of(const Examination& result, const std::map<std::string, std::string>& labels) {
   const Outcome& outcome = result.outcome;
@@ -65,11 +76,14 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
     finding.detail = std::move(detail);
     return finding;
   };
-  const auto undecided = [&](const std::string& doubt, const std::string& cause) {
-    finding.cause_of_doubt = cause.empty() ? doubt : without_places(cause);
+  const auto undecided = [&](const std::string& doubt) {
+    add_evidence(outcome, "", finding.evidence);
+    for (const ProbeResult& variant : result.variants)
+      add_evidence(variant.outcome, "variant: ", finding.evidence);
+    finding.evidence.insert(without_places(result.problem));
     return with(Access::unknown, doubt);
   };
-  if (const auto doubt = doubt_of(outcome)) return undecided(*doubt, outcome.cause_of_doubt);
+  if (const auto doubt = doubt_of(outcome)) return undecided(*doubt);
   finding.has_proviso = outcome.proviso.has_value();
   if (outcome.verdict == Verdict::partial && outcome.placements.size() > 1) {
     for (const Placement& placement : outcome.placements)
@@ -90,9 +104,8 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
     return with(Access::some, std::move(detail));
   }
   for (const ProbeResult& variant : result.variants)
-    if (const auto doubt = doubt_of(variant.outcome))
-      return undecided(*doubt, variant.outcome.cause_of_doubt);
-  if (!result.problem.empty()) return undecided(without_places(result.problem), "");
+    if (const auto doubt = doubt_of(variant.outcome)) return undecided(*doubt);
+  if (!result.problem.empty()) return undecided(without_places(result.problem));
   return with(outcome.verdict == Verdict::allow ? Access::all : Access::none, "");
 }
 
@@ -241,8 +254,8 @@ class Evaluation {
           now.access == Access::unknown || then.detail.empty() || ends_proviso || starts_proviso;
       const std::string condition = condition_of(cell, shows_now ? now.detail : then.detail);
       if (then.access == Access::unknown || now.access == Access::unknown) {
-        (then.cause_of_doubt == now.cause_of_doubt ? unlisted["are undecided in both versions: " + now.detail]
-                                                   : undecided[condition])
+        (then.evidence == now.evidence ? unlisted["are undecided in both versions: " + now.detail]
+                                       : undecided[condition])
             .push_back(&cell);
       } else if (then.access != now.access) {
         (now.access > then.access ? allowed : denied)[condition].push_back(&cell);

@@ -112,8 +112,7 @@ Result<std::vector<Outcome>> Examiner::decide_in_place(const std::vector<Probe>&
       KILN_TRY(overlaps_.judge(probes[at], outcome, explainer_));
       found += outcome.verdict == Verdict::unknown ? 1 : 0;
     } else {
-      outcome.verdict = Verdict::unknown;
-      outcome.reason = suspicion;
+      outcome.leave_undecided(suspicion);
       outcome.path.emplace();
     }
   }

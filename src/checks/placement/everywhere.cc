@@ -28,9 +28,9 @@ void doubt_bound_peer(const Placements::Entry& entry, Outcome& outcome) {
   if (!entry.first.has_bound_peer || std::ranges::none_of(entry.second, has_other_node)) return;
   if (outcome.verdict == Verdict::unknown) {
     outcome.reason = fmt::format("{} ({})", kBoundPeer, outcome.reason);
+    outcome.cause_of_doubt += kBoundPeer;
   } else if (outcome.verdict != Verdict::deny && std::ranges::all_of(entry.second, has_other_node)) {
-    outcome.verdict = Verdict::unknown;
-    outcome.reason = kBoundPeer;
+    outcome.leave_undecided(kBoundPeer);
     outcome.working.reset();
   } else if (outcome.verdict == Verdict::allow) {
     outcome.proviso = outcome.proviso.value_or(

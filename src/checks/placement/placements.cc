@@ -83,8 +83,11 @@ void Placements::add_course(const Probe& probe, const Course& course, bool with_
   // The routers for BGP keep no state, and a gateway prefers the one on its own node.
   for (const network::Row* const router : routers)
     if (with_gateways && !network::is_for_bgp(*router) && !testbed_.lacks_gateway(router->uuid))
-      for (const network::Gateway& gateway : gateways_of(network.model(), *router))
+      for (const network::Gateway& gateway : gateways_of(network.model(), *router)) {
         found.gateways.insert(active_node(gateway, testbed_.chassis()));
+        if (course.rows.contains(gateway.port))
+          found.redirections.merge(physnets_of_redirection(gateway, network));
+      }
   found.gateways.erase("");
 }
 
@@ -183,8 +186,12 @@ Layout Placements::layout_of(const Participants& participants, const std::string
     layout.node_of[gateway_seat(node)] = position_of(node);
   const auto put_port = [&](const Port& port, const std::string& node) {
     layout.node_of[port.label] = position_of(node);
+    std::set<std::string> missing =
+        testbed_.chassis().equipment_of(node).on(participants.redirections).unmapped;
     if (const Switch& on = analysis_.network.switches().at(port.on); !testbed_.chassis().suits(node, on))
-      layout.obstacle = node + " has no bridge for the physical network " + on.localnets.front().physnet;
+      missing = {on.localnets.front().physnet};
+    if (!missing.empty())
+      layout.obstacle = node + " has no bridge for the physical network " + *missing.begin();
   };
   if (participants.source != nullptr) put_port(*participants.source, source);
   for (const Port* const port : participants.targets) {

@@ -26,8 +26,9 @@ struct Participants {
   std::vector<const Port*> targets = {};  ///< the other ports that it can get to
   std::set<std::string> gateways = {};    ///< the nodes of those that it passes
   std::set<std::string> physnets = {};
-  std::set<const Switch*> entrances = {};  ///< from which an outside source enters a distributed router port
-  bool has_bound_peer = false;             ///< see network::bound_peer_of()
+  std::set<std::string> redirections = {};  ///< see physnets_of_redirection()
+  std::set<const Switch*> entrances = {};   ///< from which an outside source enters a distributed router port
+  bool has_bound_peer = false;              ///< see network::bound_peer_of()
   auto operator<=>(const Participants&) const = default;
 };
 

@@ -199,8 +199,7 @@ std::string Overlaps::conflict_at(const AclHit& hit) const {
 
 Result<> Overlaps::judge(const Probe& probe, Outcome& outcome, Explainer& explainer) const {
   const auto leave_undecided = [&](std::string conflict) {
-    outcome.verdict = Verdict::unknown;
-    outcome.reason = std::move(conflict);
+    outcome.leave_undecided(std::move(conflict));
     outcome.path->decided_by.reset();
   };
   const Rule* const ignorable = ignorable_on_way(probe, outcome);

@@ -199,6 +199,10 @@ struct Outcome : Sent {
   std::string cause_of_doubt = {};
 
   bool is_allowed_outright() const { return verdict == Verdict::allow && !proviso; }
+  void leave_undecided(std::string why) {
+    verdict = Verdict::unknown;
+    reason = cause_of_doubt = std::move(why);
+  }
 };
 
 inline Outcome without_packets(Verdict verdict, std::string reason) {
