@@ -255,10 +255,20 @@ bridged_gateway() {
 }
 
 @test "nodes that kiln does not know are assumed to have the MAC addresses that redirection needs" {
+  local note="it assumes that each node has its own address for the physical network public in ?ovn-chassis-mac-mappings"
+  commit
   bridged_gateway
+  run -0 kiln test --since HEAD
+  shows "newly allowed*$note"
+  run -0 kiln trace a/a1 198.51.100.7 tcp/22
+  shows "allowed*$note"
   check a/a1 198.51.100.7 allow
   run -0 kiln test
-  shows "it assumes that each node has its own address for the physical network public in ?ovn-chassis-mac-mappings"
+  shows "$note"
+  nodes 1 2
+  add 'nodes.n2.state = "maintenance"'
+  run -1 kiln test
+  shows "undecided*each node needs its own address"
 }
 
 @test "redirection over the physical network is undecided until each node has its own MAC address" {

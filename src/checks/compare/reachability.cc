@@ -36,6 +36,7 @@ struct CellFinding {
   bool has_proviso = false;  ///< for all connections that work
   /// For an unknown access: the causes of its doubts, and the results that are certain nevertheless.
   std::set<std::string> evidence = {};
+  std::set<std::string> assumptions = {};
 };
 
 /// A line of the configuration moves when another is inserted above it.
@@ -67,7 +68,7 @@ void add_evidence(const Outcome& outcome, const std::string& prefix, std::set<st
 /// `all` if a check that expects `allow` passes, and `none` if one that expects `deny` does.
 CellFinding finding_of(const Examination& result, const std::map<std::string, std::string>& labels) {
   const Outcome& outcome = result.outcome;
-  CellFinding finding{.arrives = outcome.reached >= Reached::target};
+  CellFinding finding{.arrives = outcome.reached >= Reached::target, .assumptions = outcome.assumptions};
   for (const Sent& sent : outcome.attempts)
     if (sent.reached == Reached::source_again)
       finding.receivers.insert(labels.contains(sent.receiver) ? labels.at(sent.receiver) : sent.receiver);
@@ -248,6 +249,7 @@ class Evaluation {
           !findings_.after.contains(at))
         continue;
       const auto [then, now] = findings_of(at);
+      result.assumptions.insert(now.assumptions.begin(), now.assumptions.end());
       const bool ends_proviso = then.has_proviso && !now.has_proviso && now.access != Access::none;
       const bool starts_proviso = now.has_proviso && !then.has_proviso && then.access != Access::unknown;
       const bool shows_now =

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -55,6 +56,7 @@ struct Reachability {
   std::vector<Flow> undecided;                   ///< kiln cannot tell whether these have changed
   std::vector<std::string> not_compared = {};    ///< changes whose effect the probes do not show
   std::vector<std::string> changed_checks = {};  ///< those whose result differs
+  std::set<std::string> assumptions = {};        ///< of the probes through the new network; see Outcome
   std::size_t probes = 0;                        ///< on each network
   Matrix matrix = {};                            ///< empty unless asked for
 };

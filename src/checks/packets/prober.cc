@@ -186,9 +186,10 @@ void Prober::note_redirection(const Course& course, Way& way, Trial& trial) cons
       for (const std::string& physnet : physnets_of_redirection(gateway, network_)) {
         const std::string address =
             "its own address for the physical network " + physnet + " in `ovn-chassis-mac-mappings`";
-        if (way.is_open && !std::ranges::all_of(nodes.hosts(), Chassis::has_name))
+        const bool is_lacking = nodes.lacks_own_mac(physnet, active_node(gateway, nodes));
+        if (way.is_open && !is_lacking && !std::ranges::all_of(nodes.hosts(), Chassis::has_name))
           trial.assumptions.insert("it assumes that each node has " + address);
-        if (!way.doubt.empty() || !nodes.lacks_own_mac(physnet, active_node(gateway, nodes))) continue;
+        if (!way.doubt.empty() || !is_lacking) continue;
         way.doubt = fmt::format("{} has `redirect-type = \"bridged\"`, so each node needs {}",
                                 network_.title_of(*port), address);
         way.doubts_denial = false;

@@ -61,6 +61,10 @@ Chassis::Chassis(const Network& network, std::set<std::string> down, const engin
   for (const network::Row& router : network.model().all(catalog::logical_router()))
     for (const network::Gateway& gateway : gateways_of(network.model(), router))
       of_unknown_nodes_.with_own_mac.merge(physnets_of_redirection(gateway, network));
+  // They also stand for the nodes in maintenance, whose addresses are known.
+  for (const auto& [name, node] : desired.nodes)
+    if (node.stays_chassis() && node.drained() && !is_stopped(name))
+      of_unknown_nodes_ = of_unknown_nodes_.on(nodes_.at(name).with_own_mac);
 }
 
 void Chassis::add_node(const NodeSpec& spec) {

@@ -63,6 +63,7 @@ json probe_json(const checks::ProbeResult& result) {
 
 json path_json(const checks::ProbeResult& result) {
   json document = probe_json(result);
+  document["assumptions"] = result.outcome.assumptions;
   const checks::Path path = result.outcome.path.value_or(checks::Path{});
   for (const auto& [key, hops] : {std::pair("request", &path.request), std::pair("reply", &path.reply)}) {
     document[key] = json::array();
@@ -129,6 +130,7 @@ json reachability_json(const checks::Reachability& reachability) {
           {"newly_denied", flows_json(reachability.newly_denied)},
           {"undecided", flows_json(reachability.undecided)},
           {"not_compared", reachability.not_compared},
+          {"assumptions", reachability.assumptions},
           {"changed_checks", reachability.changed_checks}};
 }
 

@@ -208,6 +208,7 @@ std::string trace_text(const checks::Trace& result, const std::string& about, co
   const std::string last = cause.empty() ? verdict : outcome.reason.empty() ? cause : verdict + "; " + cause;
   text +=
       hanging("", one_line(last), style, outcome.verdict == checks::Verdict::allow ? Tone::good : Tone::bad);
+  for (const std::string& note : outcome.assumptions) text += hanging("note: ", one_line(note), style);
   if (!result.others.empty()) text += "\nOther connections between these ends differ:\n";
   for (const checks::ProbeResult& other : result.others) text += probe_text(other, Tone::strong, style, "  ");
   return text;
