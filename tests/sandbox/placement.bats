@@ -260,6 +260,8 @@ bridged_gateway() {
   bridged_gateway
   run -0 kiln test --since HEAD
   shows "newly allowed*$note"
+  run -0 kiln test --format=html
+  shows "Assumptions*it assumes that each node has its own address"
   run -0 kiln trace a/a1 198.51.100.7 tcp/22
   shows "allowed*$note"
   check a/a1 198.51.100.7 allow
@@ -429,14 +431,29 @@ bridged_gateway() {
   done
 }
 
-@test "a doubt about one source port does not hide that all others are newly allowed" {
+@test "a doubt about some source ports does not hide that all others are newly allowed" {
+  cp "$file" plain
+  for ports in '== 50000' '>= 32768'; do
+    cp plain "$file"
+    acl a open to-lport 50 "tcp.dst == 22 && tcp.src $ports" allow
+    acl a closed to-lport 50 "tcp.dst == 22 && tcp.src $ports" drop
+    acl a ssh to-lport 10 'tcp.dst == 22' drop
+    commit
+    sed -i '/acls.ssh/d' "$file"
+    run -1 kiln test --since HEAD
+    shows "whose change kiln cannot decide*b/b1*tcp/22"
+  done
+}
+
+@test "undecided traffic has not changed if a rule only makes kiln try its placement" {
+  nodes 1
   acl a open to-lport 50 'tcp.dst == 22 && tcp.src == 50000' allow
   acl a closed to-lport 50 'tcp.dst == 22 && tcp.src == 50000' drop
-  acl a ssh to-lport 10 'tcp.dst == 22' drop
   commit
-  sed -i '/acls.ssh/d' "$file"
-  run -1 kiln test --since HEAD
-  shows "whose change kiln cannot decide*b/b1*tcp/22"
+  drop_by_group 'inport == @one'
+  sed -i '/acls.no/s/100/10/; /acls.no/s/drop/allow/' "$file"
+  run -0 kiln test --since HEAD
+  shows "undecided in both versions"
 }
 
 @test "an unexplained loss is no change if only its report differs, but is one if it spreads to another node" {
@@ -449,6 +466,10 @@ bridged_gateway() {
   add 'switches.a.ports.first.moved = "a/a1"' 'switches.up.acls.none = { direction = "to-lport", priority = 1, match = "sctp", action = "drop" }'
   run -0 kiln test --since HEAD
   shows "in both versions: *the request arrived at a/*n3 has no bridge for the physical network public"
+  git checkout -q "$file"
+  grep nodes.n2 "$file" | sed 's/n2/n0/; s/\.12/.10/; s/:02\(.\)$/:09\1/' > twin
+  cat twin >> "$file"
+  run -0 kiln test --since HEAD
   git checkout -q "$file"
   sed -i '/nodes.n2.bridges/d' "$file"
   run -1 kiln test --since HEAD

@@ -34,9 +34,18 @@ struct CellFinding {
   bool arrives = false;     ///< the request, whatever becomes of the reply
   std::set<std::string> receivers = {};
   bool has_proviso = false;  ///< for all connections that work
-  /// For an unknown access: the causes of its doubts, and the results that are certain nevertheless.
-  std::set<std::string> evidence = {};
   std::set<std::string> assumptions = {};
+  /// For an unknown access: the causes of its doubts, and the verdicts that occur.
+  std::set<std::string> evidence = {};
+  std::map<std::string, Verdict> placements = {};  ///< of an unknown access
+
+  /// Another node may stand for its kind in the other version, so only the common placements count.
+  bool has_same_doubt(const CellFinding& other) const {
+    return evidence == other.evidence && std::ranges::all_of(placements, [&](const auto& own) {
+             const auto same = other.placements.find(own.first);
+             return same == other.placements.end() || same->second == own.second;
+           });
+  }
 };
 
 /// A line of the configuration moves when another is inserted above it.
@@ -55,14 +64,11 @@ std::optional<std::string> doubt_of(const Outcome& outcome) {
   return std::nullopt;
 }
 
-void add_evidence(const Outcome& outcome, const std::string& prefix, std::set<std::string>& evidence) {
-  const std::string doubt = doubt_of(outcome).value_or("");
-  evidence.insert(
-      fmt::format("{}{} {}", prefix, to_string(outcome.verdict),
-                  outcome.cause_of_doubt.empty() ? doubt : without_places(outcome.cause_of_doubt)));
-  for (const Placement& placement : outcome.placements)
-    if (placement.verdict != Verdict::unknown)
-      evidence.insert(fmt::format("{}{} with {}", prefix, to_string(placement.verdict), placement.text));
+void add_evidence(const Outcome& outcome, std::set<std::string>& evidence) {
+  if (const std::optional<std::string> doubt = doubt_of(outcome))
+    evidence.insert(outcome.cause_of_doubt.empty() ? *doubt : without_places(outcome.cause_of_doubt));
+  evidence.emplace(to_string(outcome.verdict));
+  for (const Placement& placement : outcome.placements) evidence.emplace(to_string(placement.verdict));
 }
 
 /// `all` if a check that expects `allow` passes, and `none` if one that expects `deny` does.
@@ -78,10 +84,11 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
     return finding;
   };
   const auto undecided = [&](const std::string& doubt) {
-    add_evidence(outcome, "", finding.evidence);
-    for (const ProbeResult& variant : result.variants)
-      add_evidence(variant.outcome, "variant: ", finding.evidence);
+    add_evidence(outcome, finding.evidence);
+    for (const ProbeResult& variant : result.variants) add_evidence(variant.outcome, finding.evidence);
     finding.evidence.insert(without_places(result.problem));
+    for (const Placement& placement : outcome.placements)
+      finding.placements[placement.text] = placement.verdict;
     return with(Access::unknown, doubt);
   };
   if (const auto doubt = doubt_of(outcome)) return undecided(*doubt);
@@ -131,6 +138,7 @@ class Evaluation {
     if (plan_.before() != nullptr) after.progress()("waiting for the probes through the old network");
     KILN_TRY_ASSIGN(findings_.before, earlier.get());
     result.probes = std::max(findings_.before.size(), findings_.after.size());
+    for (auto& [cell, finding] : findings_.after) result.assumptions.merge(finding.assumptions);
     for (Cell& cell : cells_)
       if (!cell.may_differ) cell.access.before = cell.access.after;
     if (before != nullptr) KILN_TRY(list_changes({before, &after}, result));
@@ -148,6 +156,7 @@ class Evaluation {
                            Access Versions<Access>::* access) {
     const bool is_old = access == &Versions<Access>::before;
     Examiner examiner(testbed, version.analysis, plan_.distinctions());
+    examiner.vary_undecided_probes();
     KILN_TRY_ASSIGN(const auto results, version.sampler.run(examiner));
     for (std::size_t number = 0; number < version.cells.size(); ++number)
       if (version.sampler.assumed(number) == Sampler::Assumed::allowed)
@@ -249,15 +258,14 @@ class Evaluation {
           !findings_.after.contains(at))
         continue;
       const auto [then, now] = findings_of(at);
-      result.assumptions.insert(now.assumptions.begin(), now.assumptions.end());
       const bool ends_proviso = then.has_proviso && !now.has_proviso && now.access != Access::none;
       const bool starts_proviso = now.has_proviso && !then.has_proviso && then.access != Access::unknown;
       const bool shows_now =
           now.access == Access::unknown || then.detail.empty() || ends_proviso || starts_proviso;
       const std::string condition = condition_of(cell, shows_now ? now.detail : then.detail);
       if (then.access == Access::unknown || now.access == Access::unknown) {
-        (then.evidence == now.evidence ? unlisted["are undecided in both versions: " + now.detail]
-                                       : undecided[condition])
+        (then.has_same_doubt(now) ? unlisted["are undecided in both versions: " + now.detail]
+                                  : undecided[condition])
             .push_back(&cell);
       } else if (then.access != now.access) {
         (now.access > then.access ? allowed : denied)[condition].push_back(&cell);

@@ -131,8 +131,9 @@ Result<std::vector<Examination>> Examiner::decide_with_variants(
   for (std::size_t at = 0; at < probes.size(); ++at) {
     Examination& result = results.emplace_back(Examination{{probes[at], std::move(outcomes[at])}});
     const Verdict verdict = result.outcome.verdict;
-    const bool may_pass = verdict == Verdict::deny || result.outcome.is_allowed_outright();
-    if (probes[at].exchange != Exchange::connection || !may_pass) continue;
+    const bool needs_variants = verdict == Verdict::deny || result.outcome.is_allowed_outright() ||
+                                (verdict == Verdict::unknown && varies_undecided_);
+    if (probes[at].exchange != Exchange::connection || !needs_variants) continue;
     Variation variation = verdict == Verdict::allow ? variants_.of_allowed(probes[at], result.outcome)
                                                     : variants_.of_denied(probes[at], result.outcome);
     for (const Probe& probe :

@@ -44,6 +44,8 @@ class Examiner {
   /// `evasions` are further variants for the probes at these positions, if those are denied.
   Result<std::vector<Examination>> decide_with_variants(
       const std::vector<Probe>& probes, const std::map<std::size_t, std::vector<Probe>>& evasions);
+  /// From now on, an undecided probe gets variants too. It fails a check anyway, but could hide a change.
+  void vary_undecided_probes() { varies_undecided_ = true; }
   /// Sets `outcome.path`, unless it is set.
   Result<> explain(const Probe& probe, Outcome& outcome);
 
@@ -64,6 +66,7 @@ class Examiner {
   /// present placement.
   std::set<std::tuple<End, End, Ip, std::size_t, std::optional<std::size_t>, Reached>> dead_ends_;
   std::map<std::string, std::size_t> overlaps_found_;  ///< by description
+  bool varies_undecided_ = false;
 };
 
 }  // namespace kiln::checks

@@ -133,7 +133,7 @@ std::vector<Section> reachability_sections(const checks::Reachability& reachabil
         {.title = "", .blocks = {Paragraph{no_change_text(reachability, when)}}, .ends_text = true});
   add_lines("Checks whose result has changed", reachability.changed_checks);
   add_lines("Changes that are not compared", reachability.not_compared);
-  add_lines("Notes on the comparison", {reachability.assumptions.begin(), reachability.assumptions.end()});
+  add_lines("Assumptions", {reachability.assumptions.begin(), reachability.assumptions.end()});
   return sections;
 }
 
