@@ -211,6 +211,7 @@ TEST(Outputs, trace) {
     result.probe.via = checks::Via();
     result.outcome.verdict = allow;
     result.outcome.receiver = "x";
+    result.outcome.assumptions = {"x"};
     result.outcome.path = {.request = {managed, unmanaged},
                            .reply = {managed, unmanaged},
                            .decided_by = protocol == checks::Protocol::tcp ? managed : unmanaged};
