@@ -288,6 +288,15 @@ bridged_gateway() {
   run -0 kiln test
 }
 
+@test "a host on a routed VLAN answers the router, and not the node that has asked with its own MAC address" {
+  nodes 1 2
+  for number in 1 2; do add "nodes.n$number.controller-options.ovn-chassis-mac-mappings = 'trunk:02:00:00:00:00:0$number'"; done
+  add 'switches.v = { physnet = "trunk", vlan = 20, subnet = ["172.20.0.0/24", "2001:db8:20::/64"], router = "r", mtu = 1400, ports.v1 = {} }' \
+    'switches.c = { subnet = ["10.0.3.0/24", "2001:db8:3::/64"], router = "r", mtu = 1400, ports.c1 = {} }'
+  check c/c1 2001:db8:20::99 allow
+  run -0 kiln test
+}
+
 @test "each of two routed VLANs with the same subnet has its own gateway" {
   add 'switches.v = { physnet = "public", vlan = 110, subnet = "198.19.0.0/24", mtu = 1400, router = "p", ports.v1.ip = "198.19.0.9" }' \
     'switches.w = { physnet = "public", vlan = 120, subnet = "198.19.0.0/24", mtu = 1400, router = "q", ports.w1.ip = "198.19.0.9" }' \

@@ -411,7 +411,8 @@ void Hosts::on_question_of_router(const Frame& frame) {
 
 void Hosts::on_solicitation(const std::string& interface, const Frame& frame) {
   if (frame.source == frame.destination) return;  // an announcement
-  const bool is_from_router = network_.is_router_mac(router_behind(interface, frame));
+  const Mac asker = router_behind(interface, frame);
+  const bool is_from_router = network_.is_router_mac(asker);
   if (is_from_router && !network_.physical_owners(frame.destination).empty()) on_question_of_router(frame);
   const auto port = network_.ports().find(interface);
   Mac own = kOutsideMac;
@@ -427,8 +428,8 @@ void Hosts::on_solicitation(const std::string& interface, const Frame& frame) {
       return;
   }
   router_is_learning_ = router_is_learning_ || is_from_router;
-  testbed_.wire().send(interface, {FrameKind::advertisement, own, frame.source_mac, frame.vlan,
-                                   frame.destination, frame.source});
+  testbed_.wire().send(interface,
+                       {FrameKind::advertisement, own, asker, frame.vlan, frame.destination, frame.source});
 }
 
 void Hosts::on_advertisement(const std::string& interface, const Frame& frame) {
