@@ -141,8 +141,7 @@ void judge_offer(ProbeResult& result, const Forwarding& forwarding, std::vector<
     outcome.reason += is_advertisement ? ", because no router on its switch sends any"
                                        : ", because the port has no DHCP options";
     if (!has_outside && row.parent->entry("other-config", "dhcp_relay_port").empty()) return;
-    outcome.verdict = Verdict::unknown;
-    outcome.reason = "OVN does not answer, and kiln cannot know whether a server outside of OVN does";
+    outcome.leave_undecided("OVN does not answer, and kiln cannot know whether a server outside of OVN does");
   }
   if (outcome.verdict != Verdict::allow) return;
   const std::optional<Offer> offer = read_offer(probe.exchange, outcome.answer);

@@ -459,10 +459,8 @@ Result<std::vector<AclHit>> Explainer::applied_acls(const Probe& probe, Outcome&
   KILN_TRY_ASSIGN(const Reached again, replayed);
   // An undecided probe keeps its reason, which may be why the results differ: NAT picks ports at random.
   if (outcome.verdict != Verdict::unknown &&
-      (again == Reached::source_again) != (outcome.reached == Reached::source_again)) {
-    outcome.verdict = Verdict::unknown;
-    outcome.reason = "the same packets gave different results";
-  }
+      (again == Reached::source_again) != (outcome.reached == Reached::source_again))
+    outcome.leave_undecided("the same packets gave different results");
   if (!outcome.lacks_neighbour) path.decided_by = deciding_hop(path, again);
   return hits;
 }

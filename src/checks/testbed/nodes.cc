@@ -51,20 +51,18 @@ Chassis::Chassis(const Network& network, std::set<std::string> down, const engin
   if (tunnel_overhead_ == 0) tunnel_overhead_ = health::tunnel_overhead(NodeSpec(), "");
   // Each node has its own links to the BGP peers, which the sandbox gives to all.
   std::erase_if(mapped_, [](const std::string& physnet) { return physnet.starts_with(kBgpPrefix); });
-  // Guests also run on chassis outside the configuration, and on a node after its maintenance.
-  const bool may_have_more = has_others || !desired.firewall.chassis.empty() ||
-                             std::ranges::any_of(desired.nodes, [&](const auto& node) {
-                               return node.second.drained() && !is_stopped(node.first);
-                             });
-  if (knows_all_ ? may_have_more && hosts_.size() < 2 : hosts_.size() < 2 || host_names_.empty())
-    hosts_.insert(hosts_.end(), {"other node 1", "other node 2"});
   for (const network::Row& router : network.model().all(catalog::logical_router()))
     for (const network::Gateway& gateway : gateways_of(network.model(), router))
       of_unknown_nodes_.with_own_mac.merge(physnets_of_redirection(gateway, network));
-  // They also stand for the nodes in maintenance, whose addresses are known.
-  for (const auto& [name, node] : desired.nodes)
-    if (node.stays_chassis() && node.drained() && !is_stopped(name))
-      of_unknown_nodes_ = of_unknown_nodes_.on(nodes_.at(name).with_own_mac);
+  // Guests also run on chassis outside the configuration, and on a node after its maintenance.
+  bool may_have_more = has_others || !desired.firewall.chassis.empty();
+  for (const auto& [name, node] : desired.nodes) {
+    if (!node.drained() || is_stopped(name)) continue;
+    may_have_more = true;
+    if (node.stays_chassis()) of_unknown_nodes_ = of_unknown_nodes_.on(nodes_.at(name).with_own_mac);
+  }
+  if (knows_all_ ? may_have_more && hosts_.size() < 2 : hosts_.size() < 2 || host_names_.empty())
+    hosts_.insert(hosts_.end(), {"other node 1", "other node 2"});
 }
 
 void Chassis::add_node(const NodeSpec& spec) {
