@@ -259,7 +259,8 @@ bridged_gateway() {
   commit
   bridged_gateway
   run -0 kiln test --since HEAD
-  shows "newly allowed*$note"
+  shows "newly allowed*$note*redirect-type"
+  [[ $output != *"(0 probes"* ]]
   run -0 kiln test --format=html
   shows "Assumptions*it assumes that each node has its own address"
   run -0 kiln trace a/a1 198.51.100.7 tcp/22

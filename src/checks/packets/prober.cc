@@ -188,7 +188,8 @@ void Prober::note_redirection(const Course& course, Way& way, Trial& trial) cons
             "its own address for the physical network " + physnet + " in `ovn-chassis-mac-mappings`";
         const bool is_lacking = nodes.lacks_own_mac(physnet, active_node(gateway, nodes));
         if (way.is_open && !is_lacking && !std::ranges::all_of(nodes.hosts(), Chassis::has_name))
-          trial.assumptions.insert("it assumes that each node has " + address);
+          trial.assumptions.insert("it assumes that each node has " + address +
+                                   ", which `redirect-type = \"bridged\"` needs");
         if (!way.doubt.empty() || !is_lacking) continue;
         way.doubt = fmt::format("{} has `redirect-type = \"bridged\"`, so each node needs {}",
                                 network_.title_of(*port), address);

@@ -160,7 +160,7 @@ std::vector<std::string> failure_lines(const checks::CheckResult& check) {
 
 std::string test_text(const checks::TestRun& run, const Style& style, bool verbose) {
   Listing results;
-  std::size_t probes = 0;
+  std::size_t probes = run.reachability ? run.reachability->probes : 0;
   for (const checks::CheckResult& check : run.checks) {
     results.lines += check_result_text(check, style, verbose);
     probes += check.probes.size();
