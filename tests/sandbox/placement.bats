@@ -248,6 +248,11 @@ vlan() { add "switches.v = { physnet = 'trunk', vlan = 20, subnet = '172.20.0.0/
   run -0 kiln test
 }
 
+# own_macs NODE…
+own_macs() {
+  for number; do add "nodes.n$number.controller-options.ovn-chassis-mac-mappings = 'public:02:00:00:00:00:0$number'"; done
+}
+
 bridged_gateway() {
   add 'switches.up.physnet = "public"' 'routers.r.routes.default = { ip-prefix = "0.0.0.0/0", nexthop = "203.0.113.1" }' \
     'routers.r.nat.out = { type = "snat", external-ip = "203.0.113.2", logical-ip = "10.0.0.0/8" }' \
@@ -285,7 +290,7 @@ bridged_gateway() {
   add 'nodes.n2.address = "192.0.2.12"' 'nodes.n3.address = "192.0.2.13"'
   run -1 kiln test
   shows "undecided*router port r/up*each node needs its own address for the physical network public in ?ovn-chassis-mac-mappings"
-  for number in 1 2 3; do add "nodes.n$number.controller-options.ovn-chassis-mac-mappings = 'public:02:00:00:00:00:0$number'"; done
+  own_macs 1 2 3
   run -0 kiln test
 }
 
@@ -466,10 +471,35 @@ bridged_gateway() {
   shows "undecided in both versions"
 }
 
+@test "undecided traffic has not changed if its source moves to a node of the same kind" {
+  nodes 1 2
+  drop_by_group 'inport == @one && tcp.dst == 22'
+  acl a open to-lport 50 'tcp.dst == 22' allow
+  acl a closed to-lport 50 'tcp.dst == 22' drop
+  add 'switches.a.ports.a1.options.requested-chassis = "n1"'
+  commit
+  sed -i 's/requested-chassis = "n1"/requested-chassis = "n2"/' "$file"
+  run -0 kiln test --since HEAD
+  shows "requests from a/a1 to a/a2 on tcp/22 are undecided in both versions: with the source on node n2"
+}
+
+@test "a placement that becomes undecided is not newly allowed" {
+  bridged_gateway
+  nodes 1 2 3
+  own_macs 1 2 3
+  for number in 1 2 3; do add "nodes.n$number.bridges.br-ex = { physnet = 'public', port = 'eth1' }"; done
+  acl up redirected from-lport 1 'ip4.src == 10.0.2.0/24' drop
+  commit
+  sed -i '/nodes.n3.bridges/d' "$file"
+  run -1 kiln test --since HEAD --json-into result.json
+  jq -e '.newly_allowed == []' result.json
+  jq -e 'any(.undecided[]; .sources == ["b/b1"] and .condition == "depending on the nodes of the ends")' result.json
+}
+
 @test "an unexplained loss is no change if only its report differs, but is one if it spreads to another node" {
   bridged_gateway
   nodes 1 2 3
-  for number in 1 2 3; do add "nodes.n$number.controller-options.ovn-chassis-mac-mappings = 'public:02:00:00:00:00:0$number'"; done
+  own_macs 1 2 3
   for number in 1 2; do add "nodes.n$number.bridges.br-ex = { physnet = 'public', port = 'eth1' }"; done
   commit
   sed -i 's/ports.a1.ip/ports.first.ip/' "$file"

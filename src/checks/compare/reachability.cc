@@ -9,6 +9,7 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <tuple>
@@ -37,7 +38,7 @@ struct CellFinding {
   std::set<std::string> assumptions = {};
   /// For an unknown access: the causes of its doubts, and the verdicts that occur.
   std::set<std::string> evidence = {};
-  std::map<std::string, Verdict> placements = {};  ///< of an unknown access
+  std::map<std::string, Verdict> placements = {};  ///< if it is unknown, or depends on them
 
   /// Another node may stand for its kind in the other version, so only the common placements count.
   bool has_same_doubt(const CellFinding& other) const {
@@ -45,6 +46,24 @@ struct CellFinding {
              const auto same = other.placements.find(own.first);
              return same == other.placements.end() || same->second == own.second;
            });
+  }
+  /// True if a backend or a placement works here, and is certain not to in the other version.
+  bool works_beyond(const CellFinding& other) const {
+    return !std::ranges::includes(other.receivers, receivers) ||
+           std::ranges::any_of(placements, [&](const auto& own) {
+             const auto same = other.placements.find(own.first);
+             return own.second != Verdict::deny && own.second != Verdict::unknown &&
+                    (same == other.placements.end() || same->second == Verdict::deny);
+           });
+  }
+  /// True if a placement is undecided only here.
+  bool doubts_beyond(const CellFinding& other) const {
+    const bool has_doubt = std::ranges::count(std::views::values(other.placements), Verdict::unknown) > 0;
+    return std::ranges::any_of(placements, [&](const auto& own) {
+      const auto same = other.placements.find(own.first);
+      return own.second == Verdict::unknown &&
+             (same == other.placements.end() ? !has_doubt : same->second != Verdict::unknown);
+    });
   }
 };
 
@@ -83,21 +102,21 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
     finding.detail = std::move(detail);
     return finding;
   };
+  const auto with_placements = [&](Access access, std::string detail) {
+    for (const Placement& placement : outcome.placements)
+      finding.placements[placement.text] = placement.verdict;
+    return with(access, std::move(detail));
+  };
   const auto undecided = [&](const std::string& doubt) {
     add_evidence(outcome, finding.evidence);
     for (const ProbeResult& variant : result.variants) add_evidence(variant.outcome, finding.evidence);
     finding.evidence.insert(without_places(result.problem));
-    for (const Placement& placement : outcome.placements)
-      finding.placements[placement.text] = placement.verdict;
-    return with(Access::unknown, doubt);
+    return with_placements(Access::unknown, doubt);
   };
   if (const auto doubt = doubt_of(outcome)) return undecided(*doubt);
   finding.has_proviso = outcome.proviso.has_value();
-  if (outcome.verdict == Verdict::partial && outcome.placements.size() > 1) {
-    for (const Placement& placement : outcome.placements)
-      if (placement.verdict != Verdict::deny) finding.receivers.insert(placement.text);
-    return with(Access::some, "depending on the nodes of the ends");
-  }
+  if (outcome.verdict == Verdict::partial && outcome.placements.size() > 1)
+    return with_placements(Access::some, "depending on the nodes of the ends");
   if (outcome.verdict == Verdict::partial) return with(Access::some, "for some backends or paths");
   if (outcome.proviso) return with(Access::some, std::string(outcome.proviso->in_short));
   const auto works_by_itself = [](const ProbeResult& one) {
@@ -270,10 +289,9 @@ class Evaluation {
       } else if (then.access != now.access) {
         (now.access > then.access ? allowed : denied)[condition].push_back(&cell);
       } else if (now.access == Access::some) {
-        if (ends_proviso || !std::ranges::includes(then.receivers, now.receivers))
-          allowed[condition].push_back(&cell);
-        if (starts_proviso || !std::ranges::includes(now.receivers, then.receivers))
-          denied[condition].push_back(&cell);
+        if (ends_proviso || now.works_beyond(then)) allowed[condition].push_back(&cell);
+        if (starts_proviso || then.works_beyond(now)) denied[condition].push_back(&cell);
+        if (now.doubts_beyond(then) || then.doubts_beyond(now)) undecided[condition].push_back(&cell);
       } else if (now.access == Access::none && cell.protocol == Protocol::udp &&
                  then.arrives != now.arrives) {
         unlisted[now.arrives ? "now arrive, but get no reply" : "no longer arrive, and got no reply before"]
