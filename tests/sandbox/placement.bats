@@ -483,6 +483,29 @@ bridged_gateway() {
   shows "requests from a/a1 to a/a2 on tcp/22 are undecided in both versions: with the source on node n2"
 }
 
+@test "partly allowed traffic has not changed if another node stands for its kind" {
+  nodes 1 2
+  drop_by_group 'inport == @one && tcp.dst == 22'
+  commit
+  add 'nodes.n0.address = "192.0.2.10"'
+  run -0 kiln test --since HEAD --json-into result.json
+  jq -e '.newly_allowed + .newly_denied == []' result.json
+  acl a rest to-lport 1 'tcp.dst == 22' drop
+  sed -i '/acls.no/s/drop/allow/' "$file"
+  run -0 kiln test --since HEAD
+  shows "newly allowed*a/a1 → a/a2: tcp/22, depending on the nodes*newly denied*a/a1 → a/a2: tcp/22, depending on the nodes"
+}
+
+@test "partly allowed traffic has changed if the node on which it fails is another" {
+  nodes 1 2
+  drop_by_group 'inport == @one && tcp.dst == 22'
+  add 'switches.a.ports.a1.options.requested-chassis = "n1"'
+  commit
+  sed -i 's/requested-chassis = "n1"/requested-chassis = "n2"/' "$file"
+  run -0 kiln test --since HEAD
+  shows "newly denied*a/a1 → a/a2: tcp/22, depending on the nodes"
+}
+
 @test "a placement that becomes undecided is not newly allowed" {
   bridged_gateway
   nodes 1 2 3
@@ -493,7 +516,7 @@ bridged_gateway() {
   sed -i '/nodes.n3.bridges/d' "$file"
   run -1 kiln test --since HEAD --json-into result.json
   jq -e '.newly_allowed == []' result.json
-  jq -e 'any(.undecided[]; .sources == ["b/b1"] and .condition == "depending on the nodes of the ends")' result.json
+  jq -e 'any(.undecided[]; .sources == ["b/b1"] and (.condition | contains("source on node n3")))' result.json
 }
 
 @test "an unexplained loss is no change if only its report differs, but is one if it spreads to another node" {

@@ -38,32 +38,42 @@ struct CellFinding {
   std::set<std::string> assumptions = {};
   /// For an unknown access: the causes of its doubts, and the verdicts that occur.
   std::set<std::string> evidence = {};
-  std::map<std::string, Verdict> placements = {};  ///< if it is unknown, or depends on them
+  std::map<std::string, Placement> placements = {};  ///< by their text, if it is unknown or depends on them
 
-  /// Another node may stand for its kind in the other version, so only the common placements count.
-  bool has_same_doubt(const CellFinding& other) const {
-    return evidence == other.evidence && std::ranges::all_of(placements, [&](const auto& own) {
-             const auto same = other.placements.find(own.first);
-             return same == other.placements.end() || same->second == own.second;
-           });
+  /// For a placement of the other version, in which other nodes may stand for their kinds.
+  std::optional<Verdict> verdict_with(const Placement& placement) const {
+    if (const auto same = placements.find(placement.text); same != placements.end())
+      return same->second.verdict;
+    for (const auto& [text, own] : placements)
+      if (own.kind == placement.kind) return own.verdict;
+    return std::nullopt;
   }
-  /// True if a backend or a placement works here, and is certain not to in the other version.
+  /// True if a placement of both versions has another verdict here.
+  bool differs_from(const CellFinding& other) const {
+    return std::ranges::any_of(std::views::values(placements), [&](const Placement& own) {
+      return other.verdict_with(own).value_or(own.verdict) != own.verdict;
+    });
+  }
+  bool has_same_doubt(const CellFinding& other) const {
+    return evidence == other.evidence && !differs_from(other) && !other.differs_from(*this);
+  }
+  /// True if a backend or a placement works here, and the other version denies or lacks it.
   bool works_beyond(const CellFinding& other) const {
     return !std::ranges::includes(other.receivers, receivers) ||
-           std::ranges::any_of(placements, [&](const auto& own) {
-             const auto same = other.placements.find(own.first);
-             return own.second != Verdict::deny && own.second != Verdict::unknown &&
-                    (same == other.placements.end() || same->second == Verdict::deny);
+           std::ranges::any_of(std::views::values(placements), [&](const Placement& own) {
+             return own.verdict != Verdict::deny && own.verdict != Verdict::unknown &&
+                    other.verdict_with(own).value_or(Verdict::deny) == Verdict::deny;
            });
   }
-  /// True if a placement is undecided only here.
-  bool doubts_beyond(const CellFinding& other) const {
-    const bool has_doubt = std::ranges::count(std::views::values(other.placements), Verdict::unknown) > 0;
-    return std::ranges::any_of(placements, [&](const auto& own) {
-      const auto same = other.placements.find(own.first);
-      return own.second == Verdict::unknown &&
-             (same == other.placements.end() ? !has_doubt : same->second != Verdict::unknown);
-    });
+  /// The text of a placement that is undecided only here.
+  std::optional<std::string> doubt_beyond(const CellFinding& other) const {
+    const bool has_doubt =
+        std::ranges::count(std::views::values(other.placements), Verdict::unknown, &Placement::verdict) > 0;
+    for (const auto& [text, own] : placements)
+      if (own.verdict == Verdict::unknown &&
+          other.verdict_with(own).value_or(has_doubt ? Verdict::unknown : Verdict::deny) != Verdict::unknown)
+        return text;
+    return std::nullopt;
   }
 };
 
@@ -103,8 +113,7 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
     return finding;
   };
   const auto with_placements = [&](Access access, std::string detail) {
-    for (const Placement& placement : outcome.placements)
-      finding.placements[placement.text] = placement.verdict;
+    for (const Placement& placement : outcome.placements) finding.placements[placement.text] = placement;
     return with(access, std::move(detail));
   };
   const auto undecided = [&](const std::string& doubt) {
@@ -291,7 +300,10 @@ class Evaluation {
       } else if (now.access == Access::some) {
         if (ends_proviso || now.works_beyond(then)) allowed[condition].push_back(&cell);
         if (starts_proviso || then.works_beyond(now)) denied[condition].push_back(&cell);
-        if (now.doubts_beyond(then) || then.doubts_beyond(now)) undecided[condition].push_back(&cell);
+        if (const auto text = now.doubt_beyond(then))
+          undecided[condition_of(cell, "it is now undecided with " + *text)].push_back(&cell);
+        else if (const auto earlier = then.doubt_beyond(now))
+          undecided[condition_of(cell, "it was undecided with " + *earlier)].push_back(&cell);
       } else if (now.access == Access::none && cell.protocol == Protocol::udp &&
                  then.arrives != now.arrives) {
         unlisted[now.arrives ? "now arrive, but get no reply" : "no longer arrive, and got no reply before"]

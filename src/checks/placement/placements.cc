@@ -1,6 +1,10 @@
 #include "checks/placement/placements.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
+#include <iterator>
 #include <tuple>
 #include <utility>
 
@@ -149,6 +153,30 @@ bool Placements::is_free(const Port& port) const {
                              [&](const std::string& node) { return can_run_on(port, node); });
 }
 
+std::vector<std::string> Placements::fixed_nodes(const Participants& participants) const {
+  std::vector<const Port*> ports = participants.targets;
+  if (participants.source != nullptr) ports.push_back(participants.source);
+  std::vector<std::string> nodes;
+  for (const Port* const port : ports) std::ranges::move(fixed_nodes(*port), std::back_inserter(nodes));
+  return nodes;
+}
+
+/// A node with a gateway or a fixed port keeps its name. Any other is described by its equipment.
+std::string Placements::kind_of(const Placement& placement, const Participants& participants) const {
+  const std::vector<std::string> fixed = fixed_nodes(participants);
+  const auto describe = [&](const std::string& node) {
+    if (node.empty() || participants.gateways.contains(node) || std::ranges::count(fixed, node) > 0)
+      return node;
+    const Equipment equipment = testbed_.chassis().equipment_of(node).on(participants.physnets);
+    return fmt::format("({}) ({})", fmt::join(equipment.unmapped, ","),
+                       fmt::join(equipment.with_own_mac, ","));
+  };
+  const std::string& target = placement.target_node;
+  const bool is_together = target == placement.source_node || target == placement.entry_node;
+  return fmt::format("{}; {}; {}; {}", describe(placement.source_node), describe(placement.entry_node),
+                     describe(target), is_together);
+}
+
 /// The nodes of the gateways, two further ones of each kind, and those that ports are fixed to.
 std::vector<std::string> Placements::candidates(const Participants& participants) const {
   std::vector<std::string> nodes(participants.gateways.begin(), participants.gateways.end());
@@ -157,11 +185,8 @@ std::vector<std::string> Placements::candidates(const Participants& participants
     if (!participants.gateways.contains(node) &&
         ++counts[testbed_.chassis().equipment_of(node).on(participants.physnets)] <= 2)
       nodes.push_back(node);
-  std::vector<const Port*> ports = participants.targets;
-  if (participants.source != nullptr) ports.push_back(participants.source);
-  for (const Port* const port : ports)
-    for (const std::string& node : fixed_nodes(*port))
-      if (std::ranges::count(nodes, node) == 0) nodes.push_back(node);
+  for (const std::string& node : fixed_nodes(participants))
+    if (std::ranges::count(nodes, node) == 0) nodes.push_back(node);
   if (nodes.empty()) nodes.emplace_back("other node 1");
   return nodes;
 }
@@ -204,6 +229,7 @@ Layout Placements::layout_of(const Participants& participants, const std::string
   }
   if (!participants.entrances.empty()) layout.entry = position_of(source);
   layout.placement.text = text_of(layout.placement, participants.gateways);
+  layout.placement.kind = kind_of(layout.placement, participants);
   return layout;
 }
 

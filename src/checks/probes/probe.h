@@ -156,6 +156,7 @@ struct Placement {
   std::string text;         ///< "the source on the gateway node n1 and the target on another node"
   Verdict verdict = Verdict::unknown;
   std::string entry_node = {};  ///< "" unless an outside source sends to a router that runs on every node
+  std::string kind = {};  ///< the same for placements whose ends are on other nodes that are equipped alike
 };
 
 /// One attempt of a probe. Prober::replay() repeats it.
