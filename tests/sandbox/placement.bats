@@ -483,6 +483,17 @@ bridged_gateway() {
   shows "requests from a/a1 to a/a2 on tcp/22 are undecided in both versions: with the source on node n2"
 }
 
+@test "undecided traffic has not changed if one version has too many such probes to trace them all" {
+  acl a open to-lport 500 'outport == @two && tcp' allow
+  acl a closed to-lport 500 'outport == @two && tcp' drop
+  for port in {1..12}; do acl a "p$port" to-lport "$port" "tcp.dst == $port" allow; done
+  add 'port-groups.one.ports = ["a/a1"]' 'port-groups.two.ports = ["a/a2"]'
+  commit
+  acl a placed to-lport 1 'inport == @one && tcp' allow
+  run -0 kiln test --since HEAD
+  shows "undecided in both versions"
+}
+
 @test "partly allowed traffic has not changed if another node stands for its kind" {
   nodes 1 2
   drop_by_group 'inport == @one && tcp.dst == 22'

@@ -104,12 +104,15 @@ Result<std::vector<Outcome>> Examiner::decide_in_place(const std::vector<Probe>&
   }));
   for (std::size_t at = 0; at < probes.size(); ++at) {
     Outcome& outcome = outcomes[at];
-    KILN_TRY(find_witness(probes[at], outcome));
+    // The rows never explain a loss at an overlap, so the limit must also hold for these traces.
+    if (!outcome.unexplained.empty() &&
+        overlaps_found_[overlaps_.suspect(probes[at], outcome)] < kMostTracedOverlaps)
+      KILN_TRY(find_witness(probes[at], outcome));
     const std::string suspicion = overlaps_.suspect(probes[at], outcome);
     if (suspicion.empty()) continue;
     if (std::size_t& found = overlaps_found_[suspicion]; found < kMostTracedOverlaps) {
       testbed_.progress()("looking for overlapping rules: " + probes[at].text("->"));
-      KILN_TRY(overlaps_.judge(probes[at], outcome, explainer_));
+      KILN_TRY(overlaps_.judge(probes[at], suspicion, outcome, explainer_));
       found += outcome.verdict == Verdict::unknown ? 1 : 0;
     } else {
       outcome.leave_undecided(suspicion);

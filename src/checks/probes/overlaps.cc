@@ -197,9 +197,11 @@ std::string Overlaps::conflict_at(const AclHit& hit) const {
   return "";
 }
 
-Result<> Overlaps::judge(const Probe& probe, Outcome& outcome, Explainer& explainer) const {
+Result<> Overlaps::judge(const Probe& probe, const std::string& suspicion, Outcome& outcome,
+                         Explainer& explainer) const {
   const auto leave_undecided = [&](std::string conflict) {
     outcome.leave_undecided(std::move(conflict));
+    outcome.cause_of_doubt = suspicion;
     outcome.path->decided_by.reset();
   };
   const Rule* const ignorable = ignorable_on_way(probe, outcome);

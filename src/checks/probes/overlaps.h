@@ -28,8 +28,9 @@ class Overlaps {
   /// packets. For the probe itself, it does not consider ACLs of a higher priority.
   std::string suspect(const Probe& probe, const Outcome& outcome) const;
   /// Traces the probe. If OVN applied one of two such ACLs, or address resolution depends on them, the
-  /// verdict becomes `unknown`.
-  Result<> judge(const Probe& probe, Outcome& outcome, Explainer& explainer) const;
+  /// verdict becomes `unknown`. Its cause is then `suspicion`, as for a probe that is not traced.
+  Result<> judge(const Probe& probe, const std::string& suspicion, Outcome& outcome,
+                 Explainer& explainer) const;
 
  private:
   std::string conflict_at(const AclHit& hit) const;
