@@ -528,6 +528,11 @@ bridged_gateway() {
   run -1 kiln test --since HEAD --json-into result.json
   jq -e '.newly_allowed == []' result.json
   jq -e 'any(.undecided[]; .sources == ["b/b1"] and (.condition | contains("source on node n3")))' result.json
+  shows "it is now undecided with*source on node n3*n3 has no bridge for the physical network public"
+  commit
+  git checkout -q HEAD~ -- "$file"
+  run -1 kiln test --since HEAD
+  shows "it was undecided with*source on node n3*n3 has no bridge for the physical network public"
 }
 
 @test "an unexplained loss is no change if only its report differs, but is one if it spreads to another node" {

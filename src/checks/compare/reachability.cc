@@ -28,6 +28,15 @@
 namespace kiln::checks {
 namespace {
 
+/// A line of the configuration moves when another is inserted above it.
+std::string without_places(std::string text) {
+  for (std::size_t open = text.find(" ("); open != std::string::npos; open = text.find(" (", open + 1))
+    if (const std::size_t close = text.find(')', open);
+        close != std::string::npos && text.find(':', open) < close)
+      text.erase(open, close - open + 1);
+  return text;
+}
+
 /// The result of a cell in one version.
 struct CellFinding {
   Access access = Access::none;
@@ -65,26 +74,19 @@ struct CellFinding {
                     other.verdict_with(own).value_or(Verdict::deny) == Verdict::deny;
            });
   }
-  /// The text of a placement that is undecided only here.
+  /// A placement that is undecided only here, and why.
   std::optional<std::string> doubt_beyond(const CellFinding& other) const {
     const bool has_doubt =
         std::ranges::count(std::views::values(other.placements), Verdict::unknown, &Placement::verdict) > 0;
-    for (const auto& [text, own] : placements)
-      if (own.verdict == Verdict::unknown &&
-          other.verdict_with(own).value_or(has_doubt ? Verdict::unknown : Verdict::deny) != Verdict::unknown)
-        return text;
+    for (const auto& [text, own] : placements) {
+      const std::optional<Verdict> there = other.verdict_with(own);
+      const bool is_undecided_there = there ? *there == Verdict::unknown : has_doubt;
+      if (own.verdict == Verdict::unknown && !is_undecided_there)
+        return fmt::format("{}: {}", text, without_places(own.doubt));
+    }
     return std::nullopt;
   }
 };
-
-/// A line of the configuration moves when another is inserted above it.
-std::string without_places(std::string text) {
-  for (std::size_t open = text.find(" ("); open != std::string::npos; open = text.find(" (", open + 1))
-    if (const std::size_t close = text.find(')', open);
-        close != std::string::npos && text.find(':', open) < close)
-      text.erase(open, close - open + 1);
-  return text;
-}
 
 /// Returns why an outcome cannot be compared.
 std::optional<std::string> doubt_of(const Outcome& outcome) {

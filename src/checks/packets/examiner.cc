@@ -104,7 +104,7 @@ Result<std::vector<Outcome>> Examiner::decide_in_place(const std::vector<Probe>&
   }));
   for (std::size_t at = 0; at < probes.size(); ++at) {
     Outcome& outcome = outcomes[at];
-    // The rows never explain a loss at an overlap, so the limit must also hold for these traces.
+    // The limit also holds for the traces of lost probes. These can change the outcome, and so the suspicion.
     if (!outcome.unexplained.empty() &&
         overlaps_found_[overlaps_.suspect(probes[at], outcome)] < kMostTracedOverlaps)
       KILN_TRY(find_witness(probes[at], outcome));

@@ -22,6 +22,13 @@ auto summary_of(const Outcome& outcome) {
   return std::tuple(outcome.verdict, outcome.reached >= Reached::target, outcome.proviso.has_value());
 }
 
+void add_placement(Outcome& outcome, const Layout& layout, Verdict verdict, const std::string& reason) {
+  Placement& placement = outcome.placements.emplace_back(layout.placement);
+  placement.verdict = verdict;
+  if (verdict == Verdict::unknown)
+    placement.doubt = layout.obstacle.empty() ? reason : reason + "; " + layout.obstacle;
+}
+
 /// Only a placement on one node shows that a connection through such a peering works somewhere.
 void doubt_bound_peer(const Placements::Entry& entry, Outcome& outcome) {
   const auto has_other_node = [](const Layout& layout) { return layout.nodes.size() > 1; };
@@ -37,8 +44,7 @@ void doubt_bound_peer(const Placements::Entry& entry, Outcome& outcome) {
         Proviso{kBoundPeer, "only the node of a peer with `options.chassis` is certain to forward to it"});
     outcome.placements.clear();
     for (const Layout& layout : entry.second)
-      outcome.placements.emplace_back(layout.placement).verdict =
-          has_other_node(layout) ? Verdict::unknown : Verdict::allow;
+      add_placement(outcome, layout, has_other_node(layout) ? Verdict::unknown : Verdict::allow, kBoundPeer);
   }
 }
 
@@ -203,7 +209,7 @@ Outcome Everywhere::combine(std::vector<Trial> trials, const std::vector<Layout>
     outcome.cause_of_doubt = outcome.reason;
   const bool differs = std::ranges::count(trials, outcome.verdict, verdict_of) != std::ssize(trials);
   for (const Trial& trial : differs || layouts.size() == 1 ? trials : std::vector<Trial>())
-    outcome.placements.emplace_back(layouts[trial.layout].placement).verdict = trial.outcome.verdict;
+    add_placement(outcome, layouts[trial.layout], trial.outcome.verdict, trial.outcome.reason);
   if (outcome.verdict != Verdict::allow && !layouts[shown.layout].obstacle.empty())
     outcome.reason += "; " + layouts[shown.layout].obstacle;
   if (!differs) return outcome;

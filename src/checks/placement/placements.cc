@@ -229,7 +229,6 @@ Layout Placements::layout_of(const Participants& participants, const std::string
   }
   if (!participants.entrances.empty()) layout.entry = position_of(source);
   layout.placement.text = text_of(layout.placement, participants.gateways);
-  layout.placement.kind = kind_of(layout.placement, participants);
   return layout;
 }
 
@@ -256,6 +255,7 @@ std::vector<Layout> Placements::layouts_of(const Participants& participants) con
       if (seen.emplace(layout.node_of, layout.entry, std::move(kinds)).second)
         layouts.push_back(std::move(layout));
     }
+  for (Layout& layout : layouts) layout.placement.kind = kind_of(layout.placement, participants);
   return layouts;
 }
 
