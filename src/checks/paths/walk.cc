@@ -325,6 +325,7 @@ class Forwarding::Walk {
   }
 
   void leave(const Port& inport, const Localnet& localnet, const Next& next, State state) {
+    if (!may_continue(state)) return;
     note(localnet.port, state);
     if (localnet.physnet.empty() && network_.ports().contains(localnet.interface))
       course_.hosts.insert(&network_.ports().at(localnet.interface));
