@@ -16,7 +16,7 @@ kiln_layer(checks RANK 9
     testbed/sandbox_chassis.cc testbed/seating.cc testbed/testbed.cc
   DEPENDS base ovsdb pki model match catalog rows network resources planner transport config health sandbox engine
   TESTS progress_test.cc
-    packets/flow_edits_test.cc packets/mac_table_test.cc packets/setup_messages_test.cc
+    packets/flow_edits_test.cc packets/mac_table_test.cc packets/rounds_test.cc packets/setup_messages_test.cc
     paths/matcher_test.cc placement/seating_plan_test.cc
     probes/classes_test.cc probes/cover_test.cc probes/port_ranges_test.cc)
 kiln_page(checks probe_pl "${CMAKE_CURRENT_SOURCE_DIR}/probe.pl")

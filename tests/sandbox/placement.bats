@@ -338,6 +338,16 @@ bridged_gateway() {
   run -0 kiln test
 }
 
+@test "an unanswered SYN does not make another connection from its source port one-sided" {
+  acl a stateless to-lport 1 'udp.dst == 514' allow-stateless
+  acl a out from-lport 2 tcp allow-related
+  acl a some to-lport 3 'tcp.src == 40000' allow-related
+  acl a closed to-lport 4 'tcp.src == 40000 && tcp.dst == 23' drop
+  add 'checks = [{ from = "a/a1", to = "a/a2", tcp = 22 }, { from = "a/a1", to = "a/a2", tcp = 23 }]'
+  run -1 kiln test --json-into result.json
+  [ "$(jq -c '[.checks[].result]' result.json)" = '["passed","failed"]' ]
+}
+
 @test "a large packet must fit the tunnel to the gateway" {
   printf '%s\n' 'cluster.name = "lab"' > "$file"
   gateway

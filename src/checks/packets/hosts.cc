@@ -140,7 +140,8 @@ Result<> Hosts::play(const std::vector<Attempt*>& attempts, const AfterPacket& a
     *attempt = {{attempt->first_hop, attempt->source_port, attempt->ttl, attempt->claims, attempt->entry},
                 attempt->probe,
                 attempt->hop,
-                attempt->arrivals};
+                attempt->arrivals,
+                attempt->addresses};
     last_id_ = static_cast<std::uint16_t>((last_id_ % 0xffff) + 1);
     Conversation& conversation = conversations_[last_id_] = {attempt, first_frame(*attempt, last_id_)};
     if (const std::optional<std::size_t> entry = attempt->entry) testbed_.deliver_to(*entry, last_id_);

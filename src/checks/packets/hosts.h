@@ -23,12 +23,21 @@ namespace kiln::checks {
 /// For each host and address that a way of a probe has led to, the source port and TTL of the first attempt.
 using FirstArrivals = std::map<std::pair<std::string, Via>, std::pair<int, int>>;
 
+/// The addresses that a request may have on its way, before and after each translation.
+struct RequestAddresses {
+  SmallSet<Ip, 3> sources;
+  SmallSet<Via, 2> destinations;
+};
+
 /// One conversation of a probe, and what became of it.
 struct Attempt : Sent {
   const Probe* probe = nullptr;
   FirstHop hop = {};
   /// If it is set, the attempt ends as a duplicate at a host that another has reached.
   FirstArrivals* arrivals = nullptr;
+  /// They tell it from other attempts with its source port. Null if they are unknown, or if it has a port of
+  /// its own.
+  const RequestAddresses* addresses = nullptr;
   bool is_duplicate = false;
   std::string reason = {};
   std::string answer = {};

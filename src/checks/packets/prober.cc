@@ -9,6 +9,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -62,6 +63,15 @@ std::string backend_hint(const Probe& probe, const Network& network) {
         return "; no port has the backend address " + inner.ip.text();
   }
   return "";
+}
+
+std::unique_ptr<const RequestAddresses> addresses_of(const Probe& probe, const Course& course) {
+  if (probe.header.source_port == 0 || probe.exchange != Exchange::connection || course.is_cut_short)
+    return nullptr;
+  auto addresses = std::make_unique<RequestAddresses>(course.sources, course.destinations);
+  addresses->sources.insert(probe.from.ip);
+  addresses->destinations.insert(probe.destination());
+  return addresses;
 }
 
 /// Each way to give the shared addresses to their ports. The first holder of an address needs no claim.
@@ -232,6 +242,7 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
       way.doubt = fmt::format(
           "without other source ports, kiln cannot reach all {} combinations of backends and paths",
           way.choices);
+    way.addresses = addresses_of(probe, course);
     note_balancers(course, way, trial);
     note_tracking(course, way, probe);
     note_redirection(course, way, trial);
@@ -302,7 +313,8 @@ void Prober::add_attempts(Trial& trial) const {
         const bool has_other_ttl = varies_ttl(probe) && probe.header.ttl == Header().ttl;
         const int ttl = has_other_ttl ? std::min(probe.header.ttl + static_cast<int>(sent), kHighestTtl)
                                       : probe.header.ttl;
-        trial.attempts.push_back({{number, 0, ttl, claims, probe.entry}, &probe, way.hop, arrivals});
+        trial.attempts.push_back(
+            {{number, 0, ttl, claims, probe.entry}, &probe, way.hop, arrivals, way.addresses.get()});
       }
     }
 }

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -49,6 +50,7 @@ class Prober {
     std::string doubt = {};     ///< why its result may not hold on the hosts
     bool doubts_denial = true;  ///< false if only a success may not
     FirstArrivals arrivals = {};
+    std::unique_ptr<const RequestAddresses> addresses = {};  ///< see Attempt::addresses
   };
   struct Trial {
     std::size_t position = 0;  ///< of the probe

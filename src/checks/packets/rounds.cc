@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <set>
 #include <tuple>
 
 namespace kiln::checks {
@@ -13,29 +12,32 @@ constexpr std::size_t kMostPerRound = 100;
 /// An attempt looks for a place in so many rounds.
 constexpr std::size_t kMostOpenRounds = 500;
 
-/// False if connection tracking could take one probe for part of the other's connection.
-bool can_share_round(const Probe& one, const Probe& other) {
-  const int port = one.fixed_source_port();
-  const int other_port = other.fixed_source_port();
-  if (port == 0) return true;
+template <typename Set>
+bool intersect(const Set& one, const Set& other) {
+  return std::ranges::find_first_of(one, other) != one.end();
+}
+
+/// True if the first request may be addressed to the sender of the second.
+bool may_answer(const Attempt& one, const Attempt& other) {
+  return std::ranges::any_of(other.addresses->sources, [&](const Ip& source) {
+    return one.addresses->destinations.contains({source, other.probe->fixed_source_port()});
+  });
+}
+
+/// False if connection tracking could take one attempt for part of the other's connection.
+bool can_share_round(const Attempt& one, const Attempt& other) {
+  const Probe& first = *one.probe;
+  const Probe& second = *other.probe;
+  if (first.fixed_source_port() == 0) return true;
   // Each port tracks its own connections, and OVN itself answers DHCP.
-  if (one.exchange != Exchange::connection && one.exchange == other.exchange) return one.from != other.from;
-  if (one.from.ip.v6 != other.from.ip.v6 || one.service.protocol != other.service.protocol) return true;
-  const bool is_crosswise = port == other.service.port || other_port == one.service.port;
-  if (port != other_port && !is_crosswise) return true;
-  // Only a load balancer changes the destination port.
-  const auto keeps_port = [](const Probe& probe) {
-    return !probe.via && (probe.to.is_outside || !probe.to.port.empty());
-  };
-  if (keeps_port(one) && keeps_port(other) && one.service.port != other.service.port && !is_crosswise)
-    return true;
-  const auto is_direct = [](const Probe& probe) {
-    return !probe.via && !probe.from.port.empty() && !probe.to.port.empty();
-  };
-  const auto ends = [](const Probe& probe) {
-    return std::set<Via>{{probe.from.ip, probe.fixed_source_port()}, {probe.to.ip, probe.service.port}};
-  };
-  return is_direct(one) && is_direct(other) && ends(one) != ends(other);
+  if (first.exchange != Exchange::connection && first.exchange == second.exchange)
+    return first.from != second.from;
+  if (first.from.ip.v6 != second.from.ip.v6 || first.service.protocol != second.service.protocol) return true;
+  if (one.addresses == nullptr || other.addresses == nullptr) return false;
+  const bool may_be_equal = first.fixed_source_port() == second.fixed_source_port() &&
+                            intersect(one.addresses->sources, other.addresses->sources) &&
+                            intersect(one.addresses->destinations, other.addresses->destinations);
+  return !may_be_equal && !(may_answer(one, other) && may_answer(other, one));
 }
 
 }  // namespace
@@ -49,7 +51,7 @@ std::vector<Round> rounds_of(std::vector<Attempt*> attempts) {
   std::vector<Round> rounds;
   std::size_t first_open = 0;
   for (Attempt* const attempt : attempts) {
-    const auto fits = [&](const Attempt* other) { return can_share_round(*attempt->probe, *other->probe); };
+    const auto fits = [&](const Attempt* other) { return can_share_round(*attempt, *other); };
     while (first_open < rounds.size() &&
            (rounds[first_open].size() == kMostPerRound || rounds.size() - first_open > kMostOpenRounds ||
             group_of(rounds[first_open].front()) != group_of(attempt)))
