@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <map>
 #include <string>
 #include <tuple>
 
@@ -67,7 +68,6 @@ class Forwarding::Walk {
     bool is_dropped = false;
     std::size_t choices = 1;
     Uuid route = {};
-    bool has_passed_balancer = false;  ///< of a router, on a node that is not its gateway
 
     State one_of(std::size_t count) const {
       State chosen = *this;
@@ -82,6 +82,14 @@ class Forwarding::Walk {
   struct Next {
     Ip ip;
     std::optional<Mac> mac = {};
+  };
+  /// A place at which a reply may enter a router, with the addresses that the request had there.
+  struct Return {
+    const network::Row* router;
+    const network::Row* port;
+    Ip client;
+    Ip server;
+    bool operator==(const Return&) const = default;
   };
 
   /// Connection tracking reverses the translations, so a reply goes to each form of the request's source.
@@ -98,9 +106,25 @@ class Forwarding::Walk {
           enter(hop, {{source}, {arrival.destination.ip}, false, hop.is_arbitrary ? hops.size() : 1});
       }
     }
-    const std::size_t before_nat = course_.choices;
-    for (const network::Row* router : std::set(return_routers_))
-      enter_router(*router, nullptr, {{probe_.from.ip}, {probe_.destination().ip}, false, before_nat});
+    for (const auto& [router, port, client, server] : returns_) {
+      const auto found = return_routers_.find(router);
+      if (found == return_routers_.end()) continue;
+      State reply{{client}, {server}, false, found->second};
+      reply.add_source(probe_.destination().ip);
+      enter_router(*router, port, reply);
+    }
+  }
+
+  void note_return(const network::Row& router, const network::Row* port, const State& state) {
+    if (is_reply_) return;
+    for (const Ip& source : state.sources)
+      if (const Return one{&router, port, source, state.destination.ip};
+          std::ranges::count(returns_, one) == 0)
+        returns_.push_back(one);
+  }
+
+  void follow_reply_from(const network::Row& router) {
+    if (!is_reply_) return_routers_.emplace(&router, 1);
   }
 
   void note(const network::Row* row, const State& state) {
@@ -340,31 +364,32 @@ class Forwarding::Walk {
     const std::vector<FirstHop>& hops = forwarding_.hops_of_physical_router(state.destination.ip);
     if (hops.empty() || (receiver.is_outside && receiver.ip == state.destination.ip)) {
       for (const RouterLink& link : network_.switches().at(inport.on).routers)
-        if (link.port.uuid == inport.uuid) return_routers_.insert(link.row->parent);
+        if (link.port.uuid == inport.uuid) follow_reply_from(*link.row->parent);
       return arrive({nullptr, state.destination}, localnet.port, state);
     }
-    for (const FirstHop& hop : hops)
-      if (hop.on != inport.on || state.has_passed_balancer) enter(hop, state);
+    for (const FirstHop& hop : hops) enter(hop, state);
   }
 
   void enter_router(const network::Row& router, const network::Row* inport, const State& state) {
     const auto place = std::tuple(&router, inport, state.destination, state.is_dropped);
     if (!router.flag("enabled") || !may_continue(state) || !active_.insert(place).second) return;
-    if (seen_.emplace(place, state.sources, state.choices, state.has_passed_balancer).second) {
+    if (seen_.emplace(place, state.sources, state.choices).second) {
+      if (const auto found = return_routers_.find(&router); is_reply_ && found != return_routers_.end())
+        found->second = std::max(found->second, state.choices);
       course_.datapaths.insert(router.uuid);
       note(&router, state);
       note_inport(inport, state);
       const std::size_t ended_before = ended_ways_;
       ++depth_;
       translate(router.uuid, state, [&](const Translation& translation, State translated) {
-        return_routers_.insert(&router);
+        follow_reply_from(router);
         add_forced_sources(router, translation.is_nat() ? "dnat_force_snat_ip" : "lb_force_snat_ip",
                            translated);
         route(router, inport, translated);
       });
       pass_gateway_balancer(router, inport, state);
       if (forwarding_.port_addresses_.contains({&router, state.destination.ip}))
-        answer_for_router(state);
+        answer_for_router(router, inport, state);
       else
         route(router, inport, state);
       follow_added_routes(router, state);
@@ -390,8 +415,6 @@ class Forwarding::Walk {
       return !each->is_nat() && each->datapaths().contains(router.uuid) && !is_translated_by_switch(each);
     });
     if (vip == vips.end() || !is_distributed(model_, *inport) || gateways_of(model_, router).empty()) return;
-    State passed = state;
-    passed.has_passed_balancer = true;
     const Ip& ip = state.destination.ip;
     const network::Row* const port = forwarding_.routing_table(router).port_for(ip);
     const auto link = forwarding_.links_.find(port);
@@ -400,13 +423,16 @@ class Forwarding::Walk {
     };
     if (port == nullptr || model_.nat_of(router).contains(ip) ||
         std::ranges::any_of(network_.users(ip), is_on_link))
-      route(router, inport, passed);
+      route(router, inport, state);
   }
 
-  void answer_for_router(const State& state) {
-    if (!is_reply_ && !state.is_dropped && probe_.service.protocol == Protocol::icmp &&
-        probe_.to.port.empty() && !probe_.via)
-      course_.open.insert({nullptr, state.destination});
+  void answer_for_router(const network::Row& router, const network::Row* inport, const State& state) {
+    if (is_reply_ || state.is_dropped || probe_.service.protocol != Protocol::icmp ||
+        !probe_.to.port.empty() || probe_.via)
+      return;
+    course_.open.insert({nullptr, state.destination});
+    follow_reply_from(router);
+    note_return(router, inport, state);
   }
 
   /// `add_route` gives the neighbours of a router a route to its translated address.
@@ -432,7 +458,7 @@ class Forwarding::Walk {
       const SourceNat& nat = at->second;
       if (std::ranges::none_of(sources, [&](const Ip& ip) { return nat.inner.contains(ip); })) continue;
       note(nat.rule, state);
-      return_routers_.insert(&router);
+      follow_reply_from(router);
       state.add_source(nat.external);
     }
   }
@@ -473,9 +499,14 @@ class Forwarding::Walk {
 
   /// `ways` is the number of equal routes.
   void send(const network::Row* port, const Ip& neighbour, const State& before, std::size_t ways) {
-    State state = before.one_of(ways);
+    const State state = before.one_of(ways);
     course_.has_multipath = course_.has_multipath || (ways > 1 && !state.is_dropped);
     if (!may_continue(state) || port == nullptr) return;
+    leave_router(port, neighbour, state);
+    note_return(*port->parent, port, state);
+  }
+
+  void leave_router(const network::Row* port, const Ip& neighbour, State state) {
     note(port, state);
     // A distributed router translates sources only on its gateway ports.
     if (belongs_to_gateway(model_, *port)) add_translated_sources(*port->parent, state);
@@ -505,9 +536,11 @@ class Forwarding::Walk {
   int depth_ = 0;
   std::set<const Translation*> translations_;
   SmallSet<Place, 4> active_;  ///< on the present way, which ends where it loops
-  std::set<std::tuple<Place, Sources, std::size_t, bool>> seen_;
-  std::set<const network::Row*>
-      return_routers_;  ///< those that may translate the request, or send it outside
+  std::set<std::tuple<Place, Sources, std::size_t>> seen_;
+  /// The routers that may translate or answer the request, or send it outside. A reply that gets there has
+  /// had so many choices.
+  std::map<const network::Row*, std::size_t> return_routers_;
+  SmallVector<Return, 4> returns_;  ///< in the order in which a reply gets to them
 };
 
 Course Forwarding::follow(const Probe& probe, const FirstHop& hop, Packets packets) const {
