@@ -527,6 +527,22 @@ bridged_gateway() {
   shows "newly denied*a/a1 → a/a2: tcp/22, depending on the nodes"
 }
 
+@test "a comparison lists a placement that loses or gains one of its paths" {
+  bridged_gateway
+  nodes 1 2
+  own_macs 1 2
+  acl up redirected from-lport 1 'ip4.src == 10.0.2.0/24' drop
+  commit
+  add 'routers.r.routes.dead = { ip-prefix = "0.0.0.0/0", nexthop = "10.0.1.77" }'
+  changes() { jq -c '[.newly_allowed, .newly_denied | any(.sources | index("b/b1"))]' result.json; }
+  run -0 kiln test --since HEAD --json-into result.json
+  [ "$(changes)" = '[false,true]' ]
+  commit
+  git checkout -q HEAD~ -- "$file"
+  run -0 kiln test --since HEAD --json-into result.json
+  [ "$(changes)" = '[true,false]' ]
+}
+
 @test "a placement that becomes undecided is not newly allowed" {
   bridged_gateway
   nodes 1 2 3

@@ -66,12 +66,14 @@ struct CellFinding {
   bool has_same_doubt(const CellFinding& other) const {
     return evidence == other.evidence && !differs_from(other) && !other.differs_from(*this);
   }
-  /// True if a backend or a placement works here, and the other version denies or lacks it.
+  /// True if a backend or a placement works better here than in the other version, which may lack it.
   bool works_beyond(const CellFinding& other) const {
     return !std::ranges::includes(other.receivers, receivers) ||
            std::ranges::any_of(std::views::values(placements), [&](const Placement& own) {
-             return own.verdict != Verdict::deny && own.verdict != Verdict::unknown &&
-                    other.verdict_with(own).value_or(Verdict::deny) == Verdict::deny;
+             const Verdict there = other.verdict_with(own).value_or(Verdict::deny);
+             return (own.verdict == Verdict::allow && there == Verdict::partial) ||
+                    (own.verdict != Verdict::deny && own.verdict != Verdict::unknown &&
+                     there == Verdict::deny);
            });
   }
   /// A placement that is undecided only here, and why.
@@ -106,9 +108,8 @@ void add_evidence(const Outcome& outcome, std::set<std::string>& evidence) {
 CellFinding finding_of(const Examination& result, const std::map<std::string, std::string>& labels) {
   const Outcome& outcome = result.outcome;
   CellFinding finding{.arrives = outcome.reached >= Reached::target, .assumptions = outcome.assumptions};
-  for (const Sent& sent : outcome.attempts)
-    if (sent.reached == Reached::source_again)
-      finding.receivers.insert(labels.contains(sent.receiver) ? labels.at(sent.receiver) : sent.receiver);
+  for (const std::string& receiver : outcome.receivers())
+    finding.receivers.insert(labels.contains(receiver) ? labels.at(receiver) : receiver);
   const auto with = [&](Access access, std::string detail) {
     finding.access = access;
     finding.detail = std::move(detail);

@@ -208,8 +208,10 @@ Outcome Everywhere::combine(std::vector<Trial> trials, const std::vector<Layout>
   if (outcome.verdict == Verdict::unknown && outcome.cause_of_doubt.empty())
     outcome.cause_of_doubt = outcome.reason;
   const bool differs = std::ranges::count(trials, outcome.verdict, verdict_of) != std::ssize(trials);
-  for (const Trial& trial : differs || layouts.size() == 1 ? trials : std::vector<Trial>())
+  for (const Trial& trial : differs || layouts.size() == 1 ? trials : std::vector<Trial>()) {
     add_placement(outcome, layouts[trial.layout], trial.outcome.verdict, trial.outcome.reason);
+    if (differs) outcome.placements.back().receivers = trial.outcome.receivers();
+  }
   if (outcome.verdict != Verdict::allow && !layouts[shown.layout].obstacle.empty())
     outcome.reason += "; " + layouts[shown.layout].obstacle;
   if (!differs) return outcome;

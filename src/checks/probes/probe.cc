@@ -46,6 +46,15 @@ int Probe::fixed_source_port() const {
   return exchange == Exchange::dhcpv6 ? 546 : header.source_port;
 }
 
+std::set<std::string> Outcome::receivers() const {
+  std::set<std::string> all;
+  for (const Sent& sent : attempts)
+    if (sent.reached == Reached::source_again) all.insert(sent.receiver);
+  for (const Placement& placement : placements)
+    all.insert(placement.receivers.begin(), placement.receivers.end());
+  return all;
+}
+
 std::string Probe::text(std::string_view arrow) const {
   const auto shown = [](const End& end) {
     return end.port.empty() ? end.ip.text() : end.port + " (" + end.ip.text() + ')';

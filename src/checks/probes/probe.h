@@ -158,6 +158,7 @@ struct Placement {
   std::string entry_node = {};  ///< "" unless an outside source sends to a router that runs on every node
   std::string kind = {};   ///< the same for placements whose ends are on other nodes that are equipped alike
   std::string doubt = {};  ///< why the verdict is `unknown`
+  std::set<std::string> receivers = {};  ///< see Outcome::receivers(); only if the placements differ
 };
 
 /// One attempt of a probe. Prober::replay() repeats it.
@@ -201,6 +202,8 @@ struct Outcome : Sent {
   std::string cause_of_doubt = {};
 
   bool is_allowed_outright() const { return verdict == Verdict::allow && !proviso; }
+  /// The hosts with which a connection works, in any placement.
+  std::set<std::string> receivers() const;
   void leave_undecided(std::string why) {
     verdict = Verdict::unknown;
     reason = cause_of_doubt = std::move(why);
