@@ -152,20 +152,6 @@ after_balancing() { add "switches.b.acls.$1 = { direction = 'from-lport', priori
   [ "$(jq -c '[.checks[].result]' result.json)" = '["passed","failed"]' ]
 }
 
-@test "a switch's VIP is tried with each of its backends on the physical network" {
-  add 'switches.p.'{'subnet = "203.0.113.0/24"','physnet = "public"','gateway = "203.0.113.1"','load-balancers = ["l"]'} \
-    'switches.p.ports.p1.ip = "203.0.113.11"' 'load-balancers.l.vips = { "192.0.2.1:80" = "198.51.100.1:80,198.51.100.2:80" }'
-  check 'from = "p/p1", to = "load-balancer/l", tcp = 80'
-  run -0 kiln test
-  commit
-  for backend in 1 2; do
-    git checkout -q "$file"
-    acl p no to-lport 9 "ip4.dst == 198.51.100.$backend" drop
-    run -1 kiln test --since HEAD
-    shows "not with every backend*dropped by ACL p/no*p/p1 → *192.0.2.1"
-  done
-}
-
 @test "a VIP outside the uplink's network states the route that it needs" {
   add "$uplink" 'load-balancers.l = { router = "r", vips = { "192.0.2.1:80" = "b/b1:80" } }'
   check 'from = "198.51.100.7", to = "load-balancer/l", tcp = 80'

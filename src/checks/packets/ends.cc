@@ -83,9 +83,9 @@ void Hosts::on_client_packet(const std::string& interface, const Port* port, con
       return attempt.end(true, std::move(doubt));
     }
   const Via client{frame.source, frame.source_port};
-  if (frame.kind == FrameKind::request) conversation.client = client;
-  if (client != conversation.client && !attempt.doubt.empty()) return attempt.end(true, attempt.doubt);
-  if (client != conversation.client)
+  if (frame.kind == FrameKind::request) attempt.client = client;
+  if (client != attempt.client && !attempt.doubt.empty()) return attempt.end(true, attempt.doubt);
+  if (client != attempt.client)
     return attempt.end(
         false,
         fmt::format(
@@ -93,7 +93,7 @@ void Hosts::on_client_packet(const std::string& interface, const Port* port, con
                 ? fmt::runtime("the SYN came from {} port {}, but a later segment from {} port {}, so the "
                                "target resets the connection")
                 : fmt::runtime("the first request came from {} port {}, but the next one from {} port {}"),
-            conversation.client.ip.text(), conversation.client.port, client.ip.text(), client.port));
+            attempt.client.ip.text(), attempt.client.port, client.ip.text(), client.port));
   if (frame.kind == FrameKind::acknowledgement) return complete(attempt);
   if (attempt.arrivals != nullptr && attempt.receiver.empty()) {
     const std::pair own(attempt.source_port, attempt.ttl);

@@ -31,7 +31,7 @@ std::string groups_with_own_hash(std::string_view dumped_groups) {
     const std::string_view group = trim(std::string_view(line).substr(0, type));
     groups += fmt::format(
         "{},type=select,selection_method=hash,selection_method_param={},fields(ip_src,ip_dst,ipv6_src,ipv6_"
-        "dst,nw_ttl,tcp_src,tcp_dst,udp_src,udp_dst){}\n",
+        "dst,nw_ttl,ip_dscp,nw_ecn,tcp_src,tcp_dst,udp_src,udp_dst){}\n",
         group, stable_number(line.substr(buckets)), line.substr(buckets));
   }
   return groups;
@@ -81,9 +81,13 @@ std::string flows_without_lookup(std::string_view dumped_flows) {
   return flows;
 }
 
-std::string flows_to_routers(const std::set<Mac>& macs) {
+std::string flows_to_owners(const std::map<Mac, std::set<std::int64_t>>& patch_ports, std::uint32_t cable) {
   std::string flows;
-  for (const Mac mac : macs) flows += fmt::format("dl_dst={},actions=flood\n", mac_text(mac));
+  for (const auto& [mac, ports] : patch_ports) {
+    flows += fmt::format("dl_dst={},actions=output:{}", mac_text(mac), cable);
+    for (const std::int64_t port : ports) flows += fmt::format(",output:{}", port);
+    flows += '\n';
+  }
   return flows;
 }
 

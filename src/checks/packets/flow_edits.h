@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -21,8 +22,8 @@ inline constexpr std::string_view kLookupCookie = "0x6b696c6f";
 /// Connection tracking never gives this state.
 inline constexpr const char* kImpossibleState = "trk,snat,dnat";
 
-/// Makes each group choose by a hash of the addresses, the ports and the TTL, with a basis of its own. Other
-/// attempts then reach every backend and path, whatever `selection_fields` say.
+/// Makes each group choose by a hash of the addresses, the ports, the TTL and the traffic class, with a basis
+/// of its own. Other attempts then reach every backend and path, whatever `selection_fields` say.
 std::string groups_with_own_hash(std::string_view dumped_groups);
 
 /// The userspace datapath drops a packet after a few passes through connection tracking. On the hosts, the
@@ -36,8 +37,10 @@ std::string looped_patch_flows(std::string_view dumped_flows, int output_table, 
 std::string flows_without_lookup(std::string_view dumped_flows);
 
 /// The bridge of a physical network would learn a router's address from whichever chassis has last sent with
-/// it, and could then drop the frames for it. With these flows, only the MacTable decides where they go.
-std::string flows_to_routers(const std::set<Mac>& macs);
+/// it, and could then drop the frames for it. It would flood an address that it has not learned, and a trace
+/// would show the other switches drop their copies. These flows send a frame to the cable, and to the patch
+/// ports of the switches that have its address. The MacTable decides where the cable takes it.
+std::string flows_to_owners(const std::map<Mac, std::set<std::int64_t>>& patch_ports, std::uint32_t cable);
 
 /// `ofproto/trace` continues after connection tracking, but does not apply NAT. The trace can then enter a
 /// routing loop, in which each MTU check doubles the output. These flows end a trace at connection tracking

@@ -24,6 +24,7 @@ using FrameKind = Frame::Kind;
 
 constexpr int kMostForwardings = 8;
 constexpr int kMostQuestions = 3;
+constexpr int kDscpValues = 64;
 constexpr std::chrono::microseconds kKnockInterval{50'000};
 /// ovn-controller waits up to 50 ms before it stores what a router has learned from a broadcast.
 constexpr Duration kBindingDelay{60};
@@ -59,7 +60,12 @@ std::optional<Mac> mac_in_link_local(const FirstHop& hop, const Network& network
   return std::nullopt;
 }
 
-Frame first_frame(const Attempt& attempt, std::uint16_t id) {
+bool may_ping_router(const Probe& probe, const Network& network) {
+  return probe.service.protocol == Protocol::icmp && probe.to.port.empty() && !probe.to.is_outside &&
+         !probe.via && network.translations_of(probe.to.ip, probe.service).empty();
+}
+
+Frame first_frame(const Attempt& attempt, std::uint16_t id, const Network& network) {
   const Probe& probe = *attempt.probe;
   const Via destination = probe.destination();
   Frame frame{
@@ -73,6 +79,12 @@ Frame first_frame(const Attempt& attempt, std::uint16_t id) {
       .header = probe.header,
       .size = probe.service.protocol == Protocol::tcp ? 0 : probe.size};
   frame.header.ttl = attempt.ttl;
+  // A router replies with a TTL of its own. It keeps the traffic class, so that has to vary the reply's path.
+  if (const int turn = attempt.ttl - probe.header.ttl;
+      turn > 0 && probe.header == Header() && may_ping_router(probe, network)) {
+    frame.header.dscp = turn % kDscpValues;
+    frame.header.ecn = turn / kDscpValues;
+  }
   frame.foreign_sequence = probe.answered_syn;
   if (probe.exchange != Exchange::connection) write_setup_message(probe, attempt.hop.source_mac, frame);
   return frame;
@@ -143,7 +155,8 @@ Result<> Hosts::play(const std::vector<Attempt*>& attempts, const AfterPacket& a
                 attempt->arrivals,
                 attempt->addresses};
     last_id_ = static_cast<std::uint16_t>((last_id_ % 0xffff) + 1);
-    Conversation& conversation = conversations_[last_id_] = {attempt, first_frame(*attempt, last_id_)};
+    Conversation& conversation =
+        conversations_[last_id_] = {attempt, first_frame(*attempt, last_id_, network_)};
     if (const std::optional<std::size_t> entry = attempt->entry) testbed_.deliver_to(*entry, last_id_);
     send({attempt->hop, conversation.request}, conversation);
   }

@@ -27,6 +27,7 @@ using FirstArrivals = std::map<std::pair<std::string, Via>, std::pair<int, int>>
 struct RequestAddresses {
   SmallSet<Ip, 3> sources;
   SmallSet<Via, 2> destinations;
+  bool keeps_source_port = true;
 };
 
 /// One conversation of a probe, and what became of it.
@@ -39,6 +40,7 @@ struct Attempt : Sent {
   /// its own.
   const RequestAddresses* addresses = nullptr;
   bool is_duplicate = false;
+  Via client = {};  ///< the source of the request, as its target saw it
   std::string reason = {};
   std::string answer = {};
   bool is_undecided = false;
@@ -86,7 +88,6 @@ class Hosts {
     Attempt* attempt = nullptr;
     Frame request = {};
     Packet last = {};  ///< the latest that one of its ends has sent
-    Via client = {};   ///< the source of the request, as its target saw it
     int corrections = 0;
     int forwardings = 0;
   };

@@ -32,7 +32,7 @@ struct Unanswered {
   }
 
   bool may_be(const Attempt& attempt) const {
-    if (source_port != attempt.source_port) return false;
+    if (source_port != attempt.source_port && source_port != attempt.client.port) return false;
     return attempt.addresses == nullptr || !source || !destination || !destination_port ||
            (attempt.addresses->sources.contains(*source) &&
             attempt.addresses->destinations.contains({*destination, *destination_port}));

@@ -68,7 +68,8 @@ std::string backend_hint(const Probe& probe, const Network& network) {
 std::unique_ptr<const RequestAddresses> addresses_of(const Probe& probe, const Course& course) {
   if (probe.header.source_port == 0 || probe.exchange != Exchange::connection || course.is_cut_short)
     return nullptr;
-  auto addresses = std::make_unique<RequestAddresses>(course.sources, course.destinations);
+  auto addresses = std::make_unique<RequestAddresses>(course.sources, course.destinations,
+                                                      std::ranges::none_of(course.rows, has_port_range));
   addresses->sources.insert(probe.from.ip);
   addresses->destinations.insert(probe.destination());
   return addresses;
@@ -242,6 +243,7 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
       way.doubt = fmt::format(
           "without other source ports, kiln cannot reach all {} combinations of backends and paths",
           way.choices);
+    way.length = course.rows.size();
     way.addresses = addresses_of(probe, course);
     note_balancers(course, way, trial);
     note_tracking(course, way, probe);

@@ -50,6 +50,7 @@ class Prober {
     std::string doubt = {};     ///< why its result may not hold on the hosts
     bool doubts_denial = true;  ///< false if only a success may not
     FirstArrivals arrivals = {};
+    std::size_t length = 0;  ///< the rows that it passes before a certain drop
     std::unique_ptr<const RequestAddresses> addresses = {};  ///< see Attempt::addresses
   };
   struct Trial {

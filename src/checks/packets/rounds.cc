@@ -17,10 +17,14 @@ bool intersect(const Set& one, const Set& other) {
   return std::ranges::find_first_of(one, other) != one.end();
 }
 
+bool may_have_source_port(const Attempt& attempt, int port) {
+  return !attempt.addresses->keeps_source_port || attempt.probe->fixed_source_port() == port;
+}
+
 /// True if the first request may be addressed to the sender of the second.
 bool may_answer(const Attempt& one, const Attempt& other) {
-  return std::ranges::any_of(other.addresses->sources, [&](const Ip& source) {
-    return one.addresses->destinations.contains({source, other.probe->fixed_source_port()});
+  return std::ranges::any_of(one.addresses->destinations, [&](const Via& destination) {
+    return other.addresses->sources.contains(destination.ip) && may_have_source_port(other, destination.port);
   });
 }
 
@@ -34,7 +38,8 @@ bool can_share_round(const Attempt& one, const Attempt& other) {
     return first.from != second.from;
   if (first.from.ip.v6 != second.from.ip.v6 || first.service.protocol != second.service.protocol) return true;
   if (one.addresses == nullptr || other.addresses == nullptr) return false;
-  const bool may_be_equal = first.fixed_source_port() == second.fixed_source_port() &&
+  const bool may_be_equal = (may_have_source_port(one, second.fixed_source_port()) ||
+                             may_have_source_port(other, first.fixed_source_port())) &&
                             intersect(one.addresses->sources, other.addresses->sources) &&
                             intersect(one.addresses->destinations, other.addresses->destinations);
   return !may_be_equal && !(may_answer(one, other) && may_answer(other, one));

@@ -10,19 +10,22 @@
 namespace kiln::checks::rounds_test {
 namespace {
 
+Ip ip(const std::string& text) {
+  return Ip::parse(text).value_or(Ip{});
+}
+
 class Rounds : public testing::Test {
  protected:
   /// The first source and destination are those of the probe, and the others their translations.
   Attempt& add(const std::vector<std::string>& sources, int source_port,
                const std::vector<std::string>& destinations) {
     RequestAddresses& addresses = addresses_.emplace_back();
-    for (const std::string& source : sources) addresses.sources.insert(Ip::parse(source).value_or(Ip{}));
+    for (const std::string& source : sources) addresses.sources.insert(ip(source));
     for (const std::string& destination : destinations)
       addresses.destinations.insert(Via::parse(destination).value_or(Via{}));
     const Via first = Via::parse(destinations.front()).value_or(Via{});
-    Probe& probe = probes_.emplace_back(Probe{End::outside(Ip::parse(sources.front()).value_or(Ip{})),
-                                              End::outside(first.ip),
-                                              {Protocol::udp, first.port}});
+    Probe& probe = probes_.emplace_back(
+        Probe{End::outside(ip(sources.front())), End::outside(first.ip), {Protocol::udp, first.port}});
     probe.header.source_port = source_port;
     Attempt& attempt = attempts_.emplace_back();
     attempt.probe = &probe;
@@ -68,6 +71,15 @@ TEST_F(Rounds, ATranslatedRequestMayLookLikeAReply) {
   add({"10.0.1.2"}, 8080, {"10.0.0.1:53"});
   EXPECT_EQ(count(), 1);
   add({"10.0.1.1"}, 8080, {"10.0.0.1:53"});
+  EXPECT_EQ(count(), 2);
+}
+
+TEST_F(Rounds, SnatWithAPortRangeMayPickAnyPort) {
+  const RequestAddresses with_range{{ip("10.0.0.1"), ip("203.0.113.2")}, {{ip("192.0.2.1"), 123}}, false};
+  add({"10.0.0.1"}, 40000, {"192.0.2.1:123"}).addresses = &with_range;
+  add({"192.0.2.1"}, 124, {"203.0.113.2:5000"});
+  EXPECT_EQ(count(), 1);
+  add({"192.0.2.1"}, 123, {"203.0.113.2:5000"});
   EXPECT_EQ(count(), 2);
 }
 

@@ -64,15 +64,15 @@ bool tells_ports_apart(const Rule& rule, const std::string& range, bool is_reque
   return false;
 }
 
-bool has_port_range(const network::Row* row) {
-  return row->kind == &catalog::nat() && row->is_set("external-port-range");
-}
-
 std::string cannot_simulate(const std::string& what, const Hop& row) {
   return "kiln cannot simulate " + what + " of " + row.title_with_place();
 }
 
 }  // namespace
+
+bool has_port_range(const network::Row* row) {
+  return row->kind == &catalog::nat() && row->is_set("external-port-range");
+}
 
 std::vector<Setting> settings_of(const std::string& table, const ovsdb::Row& row) {
   std::vector<Setting> settings;

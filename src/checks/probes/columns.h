@@ -27,6 +27,9 @@ struct Setting {
 /// The settings of a row that are not empty.
 std::vector<Setting> settings_of(const std::string& table, const ovsdb::Row& row);
 
+/// True for a NAT rule that gives a request another source port.
+bool has_port_range(const network::Row* row);
+
 /// Finds the settings on a probe's way whose effect on the hosts the sandbox cannot show.
 class UnsupportedSettings {
  public:

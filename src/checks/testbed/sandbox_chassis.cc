@@ -27,15 +27,16 @@ ovsdb::Mutate add_settings(const TextMap& settings) {
   return {"Open_vSwitch", {}, {{"external_ids", "insert", ovsdb::Value::strings(settings)}}};
 }
 
-/// The physical networks, each with the MAC addresses of the router ports that several chassis send from.
-std::map<std::string, std::set<Mac>> physnets_of(const Network& network) {
-  std::map<std::string, std::set<Mac>> physnets;
+/// The physical networks, each with the localnet ports that lead to its MAC addresses.
+std::map<std::string, std::multimap<Mac, std::string>> physnets_of(const Network& network) {
+  std::map<std::string, std::multimap<Mac, std::string>> physnets;
   for (const auto& [uuid, each] : network.physical_switches())
     for (const Localnet& localnet : each->localnets) {
       if (localnet.physnet.empty()) continue;
-      std::set<Mac>& macs = physnets[localnet.physnet];
-      for (const RouterLink& link : each->routers)
-        if (link.is_distributed || redirects_by_bridge(*link.row)) macs.insert(link.mac);
+      auto& owners = physnets[localnet.physnet];
+      for (const RouterLink& link : each->routers) owners.emplace(link.mac, localnet.port.name);
+      for (const Port* const host : each->hosts)
+        for (const Mac mac : host->macs) owners.emplace(mac, localnet.port.name);
     }
   return physnets;
 }
@@ -104,7 +105,7 @@ void SandboxChassis::add_own_ports(const Network& network) {
   add_interface(resources::kIntegrationBridge, kLoopInterface, Wire::Role::loop);
   std::vector<std::string> bridges;
   std::vector<std::string> macs;
-  for (const auto& [physnet, routers] : physnets_of(network)) {
+  for (auto& [physnet, owners] : physnets_of(network)) {
     if (equipment().unmapped.contains(physnet) || physnet.find_first_of(",:") != std::string::npos) continue;
     const std::string bridge = fmt::format("physnet{}", bridges.size() + 1);
     changes_.emplace_back(
@@ -112,7 +113,7 @@ void SandboxChassis::add_own_ports(const Network& network) {
     changes_.emplace_back(
         ovsdb::Mutate{"Open_vSwitch", {}, {{"bridges", "insert", ovsdb::NamedUuid{bridge}}}});
     add_interface(bridge, outside_interface(physnet), Wire::Role::cable);
-    if (!routers.empty()) router_macs_[outside_interface(physnet)] = routers;
+    physical_bridges_[outside_interface(physnet)].owners = std::move(owners);
     bridges.push_back(physnet + ':' + bridge);
     if (equipment().with_own_mac.contains(physnet))
       macs.push_back(physnet + ':' + mac_text(chassis_mac(identity_.position)));
@@ -161,15 +162,29 @@ Result<> SandboxChassis::connect_to(Wire& wire) {
       return fail(ErrorCode::failed, "the sandbox's switch did not add an interface for " + interface);
     device.ofport = static_cast<std::uint32_t>(ofports[device.name]);
     KILN_TRY(wire.connect(interface, device));
-    if (const auto macs = router_macs_.find(interface); macs != router_macs_.end())
-      KILN_TRY(ofctl("add-flows", "-", flows_to_routers(macs->second), interface));
   }
+  KILN_TRY(direct_frames(ofports));
   if (!output_table_) KILN_TRY(find_output_table());
   KILN_TRY(read_zones());
   // The groups choose by a hash that the attempts control.
   KILN_TRY_ASSIGN(const std::string dumped, ofctl("dump-groups", ""));
   if (const std::string groups = groups_with_own_hash(dumped); !groups.empty())
     KILN_TRY(ofctl("mod-group", "-", groups));
+  return {};
+}
+
+/// ovn-controller has a patch port only for the switches that are in use on its chassis.
+Result<> SandboxChassis::direct_frames(const std::map<std::string, std::int64_t>& ofports) {
+  for (auto& [interface, bridge] : physical_bridges_) {
+    std::map<Mac, std::set<std::int64_t>> patch_ports{{kOutsideMac, {}}};
+    for (const auto& [mac, localnet] : bridge.owners) {
+      std::set<std::int64_t>& ports = patch_ports[mac];
+      const auto patch = ofports.find(fmt::format("patch-{}-to-{}", localnet, resources::kIntegrationBridge));
+      if (patch != ofports.end() && patch->second > 0) ports.insert(patch->second);
+    }
+    const std::string flows = flows_to_owners(patch_ports, devices_.at(interface).ofport);
+    if (std::exchange(bridge.flows, flows) != flows) KILN_TRY(ofctl("add-flows", "-", flows, interface));
+  }
   return {};
 }
 

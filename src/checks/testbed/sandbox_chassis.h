@@ -84,6 +84,11 @@ class SandboxChassis {
   Result<> shorten_traces();
 
  private:
+  struct PhysicalBridge {
+    std::multimap<Mac, std::string> owners;  ///< the localnet ports that lead to each address
+    std::string flows;                       ///< as they are installed
+  };
+
   SandboxChassis(const sandbox::Sandbox& sandbox, std::optional<sandbox::FurtherChassis> further,
                  const sandbox::Installation& ovn, Identity identity);
 
@@ -95,6 +100,7 @@ class SandboxChassis {
                             const std::string& interface = kControlInterface) const;
   Result<> delete_flows(std::string_view cookie) const;
   Result<> find_output_table();
+  Result<> direct_frames(const std::map<std::string, std::int64_t>& ofports);
   Result<> read_zones();
 
   std::optional<sandbox::FurtherChassis> further_;
@@ -106,8 +112,8 @@ class SandboxChassis {
   OpenFlow bridge_;
   std::set<std::uint16_t> zones_;  ///< of connection tracking, at the last connect_to()
   ovsdb::Transaction changes_;
-  std::map<std::string, Wire::Device> devices_;       ///< by the name of the interface on the wire
-  std::map<std::string, std::set<Mac>> router_macs_;  ///< for flows_to_routers(), by interface
+  std::map<std::string, Wire::Device> devices_;             ///< by the name of the interface on the wire
+  std::map<std::string, PhysicalBridge> physical_bridges_;  ///< by interface
   std::optional<int> output_table_;
   std::string recirculation_drops_ = "0\n";
   bool has_short_traces_ = false;
