@@ -87,6 +87,49 @@ guest_outside() { add 'switches.up.subnet = "203.0.113.0/24"' 'switches.up.gatew
   done
 }
 
+@test "a router's echo reply with several routes is undecided if a QoS rule sets its DSCP" {
+  behind_edge
+  add 'checks = [{ from = "a/a1", to = "10.0.9.2", icmp = true }]' \
+    'switches.a.qos.mark = { direction = "from-lport", priority = 9, match = "ip4", action = { dscp = 46 } }'
+  route q good 10.0.1.0/24 10.0.9.1
+  run -0 kiln test
+  route q bad 10.0.1.0/24 10.0.9.77
+  run -1 kiln test --json-into result.json
+  [ "$(verdicts)" = unknown ]
+}
+
+@test "equal default routes count once, although the physical router could send a request back" {
+  behind_edge
+  route q inner 10.0.0.0/16 10.0.9.1
+  for hop in 252 253 254; do route q "to$hop" 0.0.0.0/0 "203.0.113.$hop"; done
+  add 'routers.q.nat.out = { type = "snat", external-ip = "192.0.2.9", logical-ip = "10.0.0.0/16" }' \
+    'routers.q.nat.in = { type = "dnat_and_snat", external-ip = "192.0.2.5", logical-ip = "10.0.2.11" }' \
+    'checks = [{ from = "a/a1", to = "192.0.2.5", icmp = true }]'
+  run -0 kiln test
+}
+
+@test "a reply ends at the router that reverses its SNAT, so three links each way are nine paths" {
+  edge
+  add 'routers.r.options.chassis = "sandbox"' \
+    'routers.r.nat.out = { type = "snat", external-ip = "192.0.2.9", logical-ip = "10.0.1.0/24" }' \
+    'checks = [{ from = "a/a1", to = "198.51.100.7", icmp = true }]'
+  for link in 7 8 9; do
+    add "switches.t$link = {}" "routers.r.ports.t$link = { switch = 't$link', networks = ['10.0.$link.1/24'] }" \
+      "routers.q.ports.t$link = { switch = 't$link', networks = ['10.0.$link.2/24'] }"
+    route r "t$link" 0.0.0.0/0 "10.0.$link.2"
+    route q "t$link" 192.0.2.9/32 "10.0.$link.1"
+  done
+  run -0 kiln test
+}
+
+@test "a denial from the outside is explained by a way that leads to its target" {
+  add "$uplink" 'switches.other.physnet = "other"' 'switches.t = {}' 'routers.q.options.chassis = "sandbox"' \
+    'routers.q.ports.up = { switch = "other", networks = ["192.0.2.2/24"] }' 'routers.q.ports.t = { switch = "t", networks = ["10.9.9.2/24"] }'
+  route q dead 0.0.0.0/0 10.9.9.77
+  run -0 kiln trace 198.51.100.7 a/a1 tcp/80
+  shows "dropped by ACL uplink.r/inbound.drop"
+}
+
 @test "a frame for one router does not pass the uplink of another" {
   add "$uplink" 'routers.r.floating-ips."203.0.113.12" = "10.0.1.11"' \
     'routers.q.uplink = [{ physnet = "public", address = "203.0.113.3/24", gateway = "203.0.113.1", nodes = ["sandbox"], snat = "auto" }]' \

@@ -60,11 +60,6 @@ std::optional<Mac> mac_in_link_local(const FirstHop& hop, const Network& network
   return std::nullopt;
 }
 
-bool may_ping_router(const Probe& probe, const Network& network) {
-  return probe.service.protocol == Protocol::icmp && probe.to.port.empty() && !probe.to.is_outside &&
-         !probe.via && network.translations_of(probe.to.ip, probe.service).empty();
-}
-
 Frame first_frame(const Attempt& attempt, std::uint16_t id, const Network& network) {
   const Probe& probe = *attempt.probe;
   const Via destination = probe.destination();
@@ -91,6 +86,11 @@ Frame first_frame(const Attempt& attempt, std::uint16_t id, const Network& netwo
 }
 
 }  // namespace
+
+bool may_ping_router(const Probe& probe, const Network& network) {
+  return probe.service.protocol == Protocol::icmp && probe.to.port.empty() && !probe.to.is_outside &&
+         !probe.via && network.translations_of(probe.to.ip, probe.service).empty();
+}
 
 /// An underlay whose MTU is not configured is taken to be Ethernet's, or to fit the largest overlay.
 Hosts::Hosts(Testbed& testbed, const Forwarding& forwarding)

@@ -59,6 +59,9 @@ struct Attempt : Sent {
   bool is_lost() const { return !succeeded() && !is_duplicate; }
 };
 
+/// True for an echo request that no host and no translation takes.
+bool may_ping_router(const Probe& probe, const Network& network);
+
 /// Plays every host of a testbed, and the physical routers: it resolves next hops, answers ARP and neighbour
 /// discovery, and carries each conversation to its end.
 class Hosts {

@@ -108,10 +108,10 @@ Outcome Prober::combine(const Trial& trial) {
   }
   if (const auto open = std::ranges::find_if(attempts, &Attempt::is_undecided); open != attempts.end())
     return outcome_of(*open, Verdict::unknown);
-  // The most telling attempt got farthest, on a way that leads to the target or is dropped last.
+  // The most telling attempt got farthest, on a way that leads to the target.
   const Attempt& farthest = *std::ranges::max_element(attempts, {}, [&](const Attempt& attempt) {
     const Way& way = trial.ways[attempt.first_hop];
-    return std::tuple(attempt.reached, !attempt.is_elsewhere, way.is_open, way.is_open ? 0 : way.length);
+    return std::tuple(attempt.reached, !attempt.is_elsewhere, way.is_open, way.rank);
   });
   Outcome outcome = with_doubt(farthest, Verdict::deny);
   if (trial.unassigned && outcome.verdict == Verdict::deny) {

@@ -75,6 +75,17 @@ std::unique_ptr<const RequestAddresses> addresses_of(const Probe& probe, const C
   return addresses;
 }
 
+bool sets_dscp(const Course& course, const Rules& rules) {
+  const auto marks = [&](const Rule* rule) {
+    return rule->table == "QoS" &&
+           std::ranges::any_of(
+               ovsdb::column(rules.network().table("QoS").at(rule->uuid), "action").pairs(),
+               [](const auto& action) { return action.first == ovsdb::Atom(std::string("dscp")); });
+  };
+  return std::ranges::any_of(course.datapaths,
+                             [&](const Uuid& uuid) { return std::ranges::any_of(rules.on(uuid), marks); });
+}
+
 /// Each way to give the shared addresses to their ports. The first holder of an address needs no claim.
 std::vector<std::vector<Claim>> assignments_of(const Probe& probe, std::set<std::pair<Uuid, Ip>> shared,
                                                const Network& network) {
@@ -243,7 +254,11 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
       way.doubt = fmt::format(
           "without other source ports, kiln cannot reach all {} combinations of backends and paths",
           way.choices);
-    way.length = course.rows.size();
+    if (way.is_open && way.choices > 1 && may_ping_router(probe, network_) &&
+        sets_dscp(course, forwarding_.rules()))
+      way.doubt = fmt::format(
+          "a QoS rule sets the DSCP, so kiln cannot make a router's reply take all {} paths", way.choices);
+    if (!way.is_open) way.rank = {course.drops_way_to_target, course.rows.size()};
     way.addresses = addresses_of(probe, course);
     note_balancers(course, way, trial);
     note_tracking(course, way, probe);

@@ -50,7 +50,8 @@ class Prober {
     std::string doubt = {};     ///< why its result may not hold on the hosts
     bool doubts_denial = true;  ///< false if only a success may not
     FirstArrivals arrivals = {};
-    std::size_t length = 0;  ///< the rows that it passes before a certain drop
+    /// For a closed way: Course::drops_way_to_target, and how many rows it passes. The highest is shown.
+    std::pair<bool, std::size_t> rank = {};
     std::unique_ptr<const RequestAddresses> addresses = {};  ///< see Attempt::addresses
   };
   struct Trial {

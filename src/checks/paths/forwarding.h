@@ -77,6 +77,7 @@ struct Course {
   bool chooses_only_backend = false;  ///< one translation makes all choices, and no other applies
   bool leaves = false;                ///< it may reach the outside
   bool stays_inside = false;          ///< it may end on a switch that has no way to the outside
+  bool drops_way_to_target = false;   ///< without a certain drop, a request from the outside could arrive
   bool is_cut_short = false;          ///< there were too many ways to follow
 
   /// True if the request cannot reach its target.

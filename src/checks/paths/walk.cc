@@ -116,7 +116,7 @@ class Forwarding::Walk {
   }
 
   void note_return(const network::Row& router, const network::Row* port, const State& state) {
-    if (is_reply_) return;
+    if (is_reply_ || state.is_dropped) return;
     for (const Ip& source : state.sources)
       if (const Return one{&router, port, source, state.destination.ip};
           std::ranges::count(returns_, one) == 0)
@@ -338,6 +338,8 @@ class Forwarding::Walk {
     const bool may_forward = arrival.port != nullptr &&
                              (!arrival.port->address(arrival.destination.ip) || arrival.port->is_remote);
     course_.leaves = course_.leaves || (!is_reply_ && (arrival.port == nullptr || may_forward));
+    if (!is_reply_ && state.is_dropped && probe_.from.is_outside && forwarding_.is_target(probe_, arrival))
+      course_.drops_way_to_target = true;
     if (is_reply_ || state.is_dropped) return;
     // Which backends are behind a further translation depends on the service.
     const bool may_be_backend =
@@ -370,9 +372,16 @@ class Forwarding::Walk {
     for (const FirstHop& hop : hops) enter(hop, state);
   }
 
-  void enter_router(const network::Row& router, const network::Row* inport, const State& state) {
-    const auto place = std::tuple(&router, inport, state.destination, state.is_dropped);
-    if (!router.flag("enabled") || !may_continue(state) || !active_.insert(place).second) return;
+  void enter_router(const network::Row& router, const network::Row* inport, State state) {
+    const Place place(&router, inport, state.destination, state.is_dropped);
+    // A way that comes back to a router only gets the same choices again.
+    for (const auto& [earlier, choices] : active_)
+      if (std::get<0>(earlier) == &router && std::get<Via>(earlier) == state.destination)
+        state.choices = std::min(state.choices, choices);
+    if (!router.flag("enabled") || !may_continue(state) ||
+        std::ranges::count(active_, place, &Stay::first) > 0)
+      return;
+    active_.emplace_back(place, state.choices);
     if (seen_.emplace(place, state.sources, state.choices).second) {
       if (const auto found = return_routers_.find(&router); is_reply_ && found != return_routers_.end())
         found->second = std::max(found->second, state.choices);
@@ -390,13 +399,23 @@ class Forwarding::Walk {
       pass_gateway_balancer(router, inport, state);
       if (forwarding_.port_addresses_.contains({&router, state.destination.ip}))
         answer_for_router(router, inport, state);
-      else
+      else if (!reverses_snat(router, inport, state))
         route(router, inport, state);
       follow_added_routes(router, state);
       --depth_;
       if (ended_ways_ == ended_before) end_at({router.uuid}, state);
     }
-    active_.erase(place);
+    active_.pop_back();
+  }
+
+  /// True if the router gives the reply its client's address back. One of `returns_` continues from there.
+  bool reverses_snat(const network::Row& router, const network::Row* inport, const State& state) const {
+    if (!is_reply_ || state.destination.ip == probe_.from.ip ||
+        std::ranges::count(returns_, inport, &Return::port) == 0)
+      return false;
+    const auto [first, last] = forwarding_.source_nat_.equal_range(&router);
+    return std::any_of(first, last,
+                       [&](const auto& nat) { return nat.second.external == state.destination.ip; });
   }
 
   /// Other chassis route a request for a router's VIP as it is. It comes back to the gateway if the VIP is a
@@ -521,6 +540,7 @@ class Forwarding::Walk {
   }
 
   using Place = std::tuple<const network::Row*, const network::Row*, Via, bool>;
+  using Stay = std::pair<Place, std::size_t>;  ///< with the choices of the way so far
 
   const Forwarding& forwarding_;
   const Network& network_;
@@ -535,7 +555,7 @@ class Forwarding::Walk {
   std::size_t steps_ = 0;
   int depth_ = 0;
   std::set<const Translation*> translations_;
-  SmallSet<Place, 4> active_;  ///< on the present way, which ends where it loops
+  SmallVector<Stay, 4> active_;  ///< on the present way, which ends where it loops
   std::set<std::tuple<Place, Sources, std::size_t>> seen_;
   /// The routers that may translate or answer the request, or send it outside. A reply that gets there has
   /// had so many choices.
