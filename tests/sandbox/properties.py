@@ -3,6 +3,7 @@
 
 PYTHONPATH must have tests/guests.
 """
+import copy
 import ipaddress
 import itertools
 import random
@@ -34,6 +35,33 @@ class Network:
         for allow, deny in zip(results[::2], results[1::2], strict=True):
             assert not (allow["passed"] and deny["passed"]), allow["name"]
         return len(results) // 2
+
+    def with_dead_routes(self):
+        """The configuration in which each default route and each route to a peer has an equal one to nowhere."""
+        changed = copy.deepcopy(self.configuration)
+        routers = changed["routers"]
+        subnets = {name: [switch["subnet"][0] for switch in changed["switches"].values() if switch.get("router") == name]
+                   for name in routers}
+        for name, router in routers.items():
+            peers = [other for other in routers if other in router.get("peers", []) or name in routers[other].get("peers", [])]
+            prefixes = ["0.0.0.0/0"] * ("uplink" in router) + [subnet for peer in peers for subnet in subnets[peer]]
+            for at, prefix in enumerate(prefixes if subnets[name] else []):
+                nowhere = subnets[name][0].replace(".0/24", ".77")
+                router.setdefault("routes", {})[f"dead{at}"] = {"ip-prefix": prefix, "nexthop": nowhere}
+        return changed
+
+    def dead_routes(self):
+        """An equal route to nowhere never takes all connections of a probe that worked."""
+        gateways = [switch["subnet"][0].replace(".0/24", ".1") for switch in self.configuration["switches"].values() if "router" in switch]
+        checks = make_claims(self.configuration, self.seed, 10) + [
+            {"from": source, "to": gateway, "icmp": True} for source in self.ports for gateway in gateways]
+        before, after = ({(probe["from"], probe["to"], probe["to_address"], probe["protocol"], probe["port"]): probe["verdict"]
+                          for check in self.test(checks, configuration=each)["checks"] for probe in check["probes"] if not probe["fields"]}
+                         for each in (self.configuration, self.with_dead_routes()))
+        worked = [probe for probe in before.keys() & after.keys() if before[probe] == "allow"]
+        for probe in worked:
+            assert after[probe] != "deny", probe
+        return sum(after[probe] == "partial" for probe in worked)
 
     def source_in_wildcard(self, target):
         if self.random.random() < 0.5 or "physnet" not in str(self.configuration):
@@ -114,7 +142,8 @@ def main(release, first, count):
         print(f"network {seed} on {release}", flush=True)
         with tempfile.TemporaryDirectory() as directory:
             network = Network(seed, release, directory)
-            totals.update(opposites=network.opposites(), members=network.wildcards(), changes=network.comparison())
+            totals.update(opposites=network.opposites(), members=network.wildcards(), changes=network.comparison(),
+                          halved=network.dead_routes())
     print(dict(totals))
     return 0 if min(totals.values()) > 0 else "a property was never put to the test"
 
