@@ -13,7 +13,7 @@ import tempfile
 from collections import Counter
 
 from generated.claims import InvalidNetwork, both_ways, families, make_claims, ports, start_test
-from generated.networks import SERVICES, generate
+from generated.networks import OUTSIDE, SERVICES, generate
 from generated.shrink import places, without
 
 RANGES = [("tcp", 1, 21), ("tcp", 1, 65535), ("tcp", 444, 65535), ("udp", 1000, 65535)]
@@ -53,8 +53,9 @@ class Network:
     def dead_routes(self):
         """An equal route to nowhere never takes all connections of a probe that worked."""
         gateways = [switch["subnet"][0].replace(".0/24", ".1") for switch in self.configuration["switches"].values() if "router" in switch]
+        outside = [OUTSIDE[0][0]] * any("uplink" in router for router in self.configuration["routers"].values())
         checks = make_claims(self.configuration, self.seed, 10) + [
-            {"from": source, "to": gateway, "icmp": True} for source in self.ports for gateway in gateways]
+            {"from": source, "to": target, "icmp": True} for source in self.ports for target in gateways + outside]
         before, after = ({(probe["from"], probe["to"], probe["to_address"], probe["protocol"], probe["port"]): probe["verdict"]
                           for check in self.test(checks, configuration=each)["checks"] for probe in check["probes"] if not probe["fields"]}
                          for each in (self.configuration, self.with_dead_routes()))
