@@ -543,6 +543,31 @@ bridged_gateway() {
   [ "$(changes)" = '[true,false]' ]
 }
 
+@test "a comparison lists a backend that only one placement loses or gains" {
+  nodes 1 2
+  add 'defaults.node.encap.types = ["vxlan"]' 'switches.b.ports."b[2-4]" = {}' \
+    'load-balancers.l = { router = "r", vips = { "10.0.9.1:80" = "b/b1:80,b/b2:80,b/b3:80,b/b4:80" } }'
+  acl b dead to-lport 100 'outport == "b-b4" && ip' drop
+  # VXLAN does not carry the sender's port, so this allowance holds only within a node.
+  acl b local to-lport 90 'inport == "b-to.r.b" && ip' allow
+  cp "$file" base
+  lose_between_nodes() {
+    cp base "$file"
+    acl b remote to-lport 80 "outport == {$1} && ip" drop
+  }
+  # compare BEFORE AFTER [IS_NEWLY_ALLOWED,IS_NEWLY_DENIED]
+  compare() {
+    lose_between_nodes "$1"
+    commit
+    lose_between_nodes "$2"
+    run -0 kiln test --since HEAD --json-into result.json
+    [ "$(jq -c '[.newly_allowed, .newly_denied | any(.sources[0] == "a/a1" and .targets == ["10.0.9.1"])]' result.json)" = "$3" ]
+  }
+  compare '"b-b4"' '"b-b1"' '[false,true]'
+  compare '"b-b1", "b-b2"' '"b-b1"' '[true,false]'
+  compare '"b-b4"' '"b-b1", "b-b2", "b-b3"' '[false,true]'
+}
+
 @test "a placement that becomes undecided is not newly allowed" {
   bridged_gateway
   nodes 1 2 3

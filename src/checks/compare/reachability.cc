@@ -37,6 +37,14 @@ std::string without_places(std::string text) {
   return text;
 }
 
+/// `other` is the same placement in the other version, which may lack it.
+bool works_better(const Placement& one, const Placement* other) {
+  if (one.verdict == Verdict::deny || one.verdict == Verdict::unknown) return false;
+  if (other == nullptr || other->verdict == Verdict::deny) return true;
+  return other->verdict == Verdict::partial &&
+         (one.verdict == Verdict::allow || !std::ranges::includes(other->receivers, one.receivers));
+}
+
 /// The result of a cell in one version.
 struct CellFinding {
   Access access = Access::none;
@@ -48,41 +56,40 @@ struct CellFinding {
   /// For an unknown access: the causes of its doubts, and the verdicts that occur.
   std::set<std::string> evidence = {};
   std::map<std::string, Placement> placements = {};  ///< by their text, if it is unknown or depends on them
+  std::optional<Placement> everywhere = {};          ///< if the same backends work with every placement
 
   /// For a placement of the other version, in which other nodes may stand for their kinds.
-  std::optional<Verdict> verdict_with(const Placement& placement) const {
-    if (const auto same = placements.find(placement.text); same != placements.end())
-      return same->second.verdict;
+  const Placement* counterpart_of(const Placement& placement) const {
+    if (const auto same = placements.find(placement.text); same != placements.end()) return &same->second;
     for (const auto& [text, own] : placements)
-      if (own.kind == placement.kind) return own.verdict;
-    return std::nullopt;
+      if (own.kind == placement.kind) return &own;
+    return everywhere ? &*everywhere : nullptr;
   }
   /// True if a placement of both versions has another verdict here.
   bool differs_from(const CellFinding& other) const {
     return std::ranges::any_of(std::views::values(placements), [&](const Placement& own) {
-      return other.verdict_with(own).value_or(own.verdict) != own.verdict;
+      const Placement* const there = other.counterpart_of(own);
+      return there != nullptr && there->verdict != own.verdict;
     });
   }
   bool has_same_doubt(const CellFinding& other) const {
     return evidence == other.evidence && !differs_from(other) && !other.differs_from(*this);
   }
-  /// True if a backend or a placement works better here than in the other version, which may lack it.
+  /// True if a backend or a placement works better here than in the other version.
   bool works_beyond(const CellFinding& other) const {
+    const auto is_better = [&](const Placement& own) { return works_better(own, other.counterpart_of(own)); };
+    const auto is_worse = [&](const Placement& there) { return works_better(*everywhere, &there); };
     return !std::ranges::includes(other.receivers, receivers) ||
-           std::ranges::any_of(std::views::values(placements), [&](const Placement& own) {
-             const Verdict there = other.verdict_with(own).value_or(Verdict::deny);
-             return (own.verdict == Verdict::allow && there == Verdict::partial) ||
-                    (own.verdict != Verdict::deny && own.verdict != Verdict::unknown &&
-                     there == Verdict::deny);
-           });
+           std::ranges::any_of(std::views::values(placements), is_better) ||
+           (everywhere && std::ranges::any_of(std::views::values(other.placements), is_worse));
   }
   /// A placement that is undecided only here, and why.
   std::optional<std::string> doubt_beyond(const CellFinding& other) const {
     const bool has_doubt =
         std::ranges::count(std::views::values(other.placements), Verdict::unknown, &Placement::verdict) > 0;
     for (const auto& [text, own] : placements) {
-      const std::optional<Verdict> there = other.verdict_with(own);
-      const bool is_undecided_there = there ? *there == Verdict::unknown : has_doubt;
+      const Placement* const there = other.counterpart_of(own);
+      const bool is_undecided_there = there == nullptr ? has_doubt : there->verdict == Verdict::unknown;
       if (own.verdict == Verdict::unknown && !is_undecided_there)
         return fmt::format("{}: {}", text, without_places(own.doubt));
     }
@@ -108,15 +115,20 @@ void add_evidence(const Outcome& outcome, std::set<std::string>& evidence) {
 CellFinding finding_of(const Examination& result, const std::map<std::string, std::string>& labels) {
   const Outcome& outcome = result.outcome;
   CellFinding finding{.arrives = outcome.reached >= Reached::target, .assumptions = outcome.assumptions};
-  for (const std::string& receiver : outcome.receivers())
-    finding.receivers.insert(labels.contains(receiver) ? labels.at(receiver) : receiver);
+  const auto relabelled = [&](const std::set<std::string>& receivers) {
+    std::set<std::string> names;
+    for (const std::string& one : receivers) names.insert(labels.contains(one) ? labels.at(one) : one);
+    return names;
+  };
+  finding.receivers = relabelled(outcome.receivers());
   const auto with = [&](Access access, std::string detail) {
     finding.access = access;
     finding.detail = std::move(detail);
     return finding;
   };
   const auto with_placements = [&](Access access, std::string detail) {
-    for (const Placement& placement : outcome.placements) finding.placements[placement.text] = placement;
+    for (const Placement& placement : outcome.placements)
+      (finding.placements[placement.text] = placement).receivers = relabelled(placement.receivers);
     return with(access, std::move(detail));
   };
   const auto undecided = [&](const std::string& doubt) {
@@ -129,7 +141,10 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
   finding.has_proviso = outcome.proviso.has_value();
   if (outcome.verdict == Verdict::partial && outcome.placements.size() > 1)
     return with_placements(Access::some, "depending on the nodes of the ends");
-  if (outcome.verdict == Verdict::partial) return with(Access::some, "for some backends or paths");
+  if (outcome.verdict == Verdict::partial) {
+    finding.everywhere.emplace("", "", "", Verdict::partial).receivers = finding.receivers;
+    return with(Access::some, "for some backends or paths");
+  }
   if (outcome.proviso) return with(Access::some, std::string(outcome.proviso->in_short));
   const auto works_by_itself = [](const ProbeResult& one) {
     return one.outcome.verdict != Verdict::deny && !one.outcome.proviso;

@@ -22,11 +22,14 @@ auto summary_of(const Outcome& outcome) {
   return std::tuple(outcome.verdict, outcome.reached >= Reached::target, outcome.proviso.has_value());
 }
 
+std::string with_obstacle(const std::string& reason, const Layout& layout) {
+  return layout.obstacle.empty() ? reason : reason + "; " + layout.obstacle;
+}
+
 void add_placement(Outcome& outcome, const Layout& layout, Verdict verdict, const std::string& reason) {
   Placement& placement = outcome.placements.emplace_back(layout.placement);
   placement.verdict = verdict;
-  if (verdict == Verdict::unknown)
-    placement.doubt = layout.obstacle.empty() ? reason : reason + "; " + layout.obstacle;
+  if (verdict == Verdict::unknown) placement.doubt = with_obstacle(reason, layout);
 }
 
 /// Only a placement on one node shows that a connection through such a peering works somewhere.
@@ -207,13 +210,16 @@ Outcome Everywhere::combine(std::vector<Trial> trials, const std::vector<Layout>
   outcome.assumptions = std::move(assumptions);
   if (outcome.verdict == Verdict::unknown && outcome.cause_of_doubt.empty())
     outcome.cause_of_doubt = outcome.reason;
-  const bool differs = std::ranges::count(trials, outcome.verdict, verdict_of) != std::ssize(trials);
+  const bool differs = std::ranges::any_of(trials, [&](const Trial& trial) {
+    return trial.outcome.verdict != outcome.verdict ||
+           (outcome.verdict == Verdict::partial && trial.outcome.receivers() != shown.outcome.receivers());
+  });
   for (const Trial& trial : differs || layouts.size() == 1 ? trials : std::vector<Trial>()) {
     add_placement(outcome, layouts[trial.layout], trial.outcome.verdict, trial.outcome.reason);
     if (differs) outcome.placements.back().receivers = trial.outcome.receivers();
   }
-  if (outcome.verdict != Verdict::allow && !layouts[shown.layout].obstacle.empty())
-    outcome.reason += "; " + layouts[shown.layout].obstacle;
+  if (outcome.verdict != Verdict::allow)
+    outcome.reason = with_obstacle(outcome.reason, layouts[shown.layout]);
   if (!differs) return outcome;
   const std::string& text = layouts[shown.layout].placement.text;
   if (works != trials.end() && outcome.verdict == Verdict::deny) {
