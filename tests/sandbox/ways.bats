@@ -96,6 +96,7 @@ guest_outside() { add 'switches.up.subnet = "203.0.113.0/24"' 'switches.up.gatew
   route q bad 10.0.1.0/24 10.0.9.77
   run -1 kiln test --json-into result.json
   [ "$(verdicts)" = unknown ]
+  shows "a QoS rule sets the DSCP*ping a port instead"
 }
 
 @test "equal default routes count once, although the physical router could send a request back" {

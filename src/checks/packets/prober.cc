@@ -252,12 +252,14 @@ std::optional<Outcome> Prober::prepare(Trial& trial, std::set<std::string>& labe
         (probe.header.ttl != Header().ttl ||
          std::cmp_greater(attempts_to_cover(way.choices), kHighestTtl - probe.header.ttl)))
       way.doubt = fmt::format(
-          "without other source ports, kiln cannot reach all {} combinations of backends and paths",
+          "kiln can vary only the TTL of this probe, which may not reach all {} combinations of backends and "
+          "paths",
           way.choices);
     if (way.is_open && way.choices > 1 && may_ping_router(probe, network_) &&
         sets_dscp(course, forwarding_.rules()))
-      way.doubt = fmt::format(
-          "a QoS rule sets the DSCP, so kiln cannot make a router's reply take all {} paths", way.choices);
+      way.doubt =
+          "a QoS rule sets the DSCP, so kiln cannot make a router's reply take each of its equal routes; "
+          "ping a port instead";
     if (!way.is_open) way.rank = {course.drops_way_to_target, course.rows.size()};
     way.addresses = addresses_of(probe, course);
     note_balancers(course, way, trial);
