@@ -16,5 +16,11 @@ TEST(FlowEdits, TheHashOfAGroupDoesNotDependOnOtherGroups) {
               testing::EndsWith(alone));
 }
 
+TEST(FlowEdits, AFrameGoesToTheCableAndToEachOwnerOfItsAddress) {
+  EXPECT_EQ(flows_to_owners({{0x0a0000000001, {4, 7}}, {0x0a0000000002, {5}}}, 2),
+            "dl_dst=0a:00:00:00:00:01,actions=output:2,output:4,output:7\n"
+            "dl_dst=0a:00:00:00:00:02,actions=output:2,output:5\n");
+}
+
 }  // namespace
 }  // namespace kiln::checks::flow_edits_test
