@@ -99,6 +99,28 @@ guest_outside() { add 'switches.up.subnet = "203.0.113.0/24"' 'switches.up.gatew
   shows "a QoS rule sets the DSCP*ping a port instead"
 }
 
+@test "the equal routes before a service chain combine with the backends behind it" {
+  local here="options.requested-chassis = 'sandbox'" link number
+  add "switches.a.ports.a1.$here" 'routers.q.options.chassis = "sandbox"' 'routers.q.load-balancers = ["l"]' \
+    "switches.c = { subnet = '10.0.3.0/24', router = 'q', ports.c1 = { ip = '10.0.3.11', $here }, ports.c2 = { ip = '10.0.3.12', $here } }" \
+    'load-balancers.l.vips = { "172.16.0.1" = "10.0.3.11,10.0.3.12" }'
+  for link in f7 f8 q9; do
+    number=${link:1}
+    add "switches.t$number = {}" "routers.r.ports.t$number.switch = 't$number'" "routers.r.ports.t$number.networks = ['10.0.$number.1/24']" \
+      "routers.${link:0:1}.ports.t$number = { switch = 't$number', networks = ['10.0.$number.2/24'] }"
+  done
+  add 'routers.r.ports.t8.options.route_table = "inspected"'
+  route r firewall 172.16.0.0/16 10.0.7.2
+  route f back 0.0.0.0/0 10.0.8.1
+  route r onward 172.16.0.0/24 10.0.9.2 'route-table = "inspected"'
+  route q back 0.0.0.0/0 10.0.9.1
+  add 'checks = [' "$(printf "{ from = 'a/a1', to = '172.16.0.1', tcp = %s },\n" {80..103})" ']'
+  run -0 kiln test
+  route r dead 172.16.0.0/16 10.0.7.77
+  run -1 kiln test --json-into result.json
+  [ "$(verdicts)" = partial ]
+}
+
 @test "equal default routes count once, although the physical router could send a request back" {
   behind_edge
   route q inner 10.0.0.0/16 10.0.9.1

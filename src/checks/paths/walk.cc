@@ -83,6 +83,16 @@ class Forwarding::Walk {
     Ip ip;
     std::optional<Mac> mac = {};
   };
+  /// Equal routes, or the next hops of a policy.
+  struct Fork {
+    const void* origin;  ///< the first route, or the policy
+    std::size_t ways;
+  };
+  struct Passage {
+    const void* fork;
+    Via destination;
+    std::size_t choices;  ///< of the way after the fork
+  };
   /// A place at which a reply may enter a router, with the addresses that the request had there.
   struct Return {
     const network::Row* router;
@@ -372,16 +382,10 @@ class Forwarding::Walk {
     for (const FirstHop& hop : hops) enter(hop, state);
   }
 
-  void enter_router(const network::Row& router, const network::Row* inport, State state) {
+  void enter_router(const network::Row& router, const network::Row* inport, const State& state) {
     const Place place(&router, inport, state.destination, state.is_dropped);
-    // A way that comes back to a router only gets the same choices again.
-    for (const auto& [earlier, choices] : active_)
-      if (std::get<0>(earlier) == &router && std::get<Via>(earlier) == state.destination)
-        state.choices = std::min(state.choices, choices);
-    if (!router.flag("enabled") || !may_continue(state) ||
-        std::ranges::count(active_, place, &Stay::first) > 0)
-      return;
-    active_.emplace_back(place, state.choices);
+    if (!router.flag("enabled") || !may_continue(state) || std::ranges::count(active_, place) > 0) return;
+    active_.push_back(place);
     if (seen_.emplace(place, state.sources, state.choices).second) {
       if (const auto found = return_routers_.find(&router); is_reply_ && found != return_routers_.end())
         found->second = std::max(found->second, state.choices);
@@ -504,7 +508,8 @@ class Forwarding::Walk {
         note(entry->row, state);
         state.route = entry->row == nullptr ? Uuid() : entry->row->uuid;
         if (entry->port == nullptr) end_at({router.uuid, state.route}, state);
-        send(entry->port, entry->next_hop.value_or(state.destination.ip), state, group.size());
+        send(entry->port, entry->next_hop.value_or(state.destination.ip), state,
+             {group.front(), group.size()});
       }
     for (const Rule* const policy : reroutes) {
       const network::Row* const named_port =
@@ -512,16 +517,22 @@ class Forwarding::Walk {
       for (const Ip& hop : policy->next_hops)
         if (hop.v6 == state.destination.ip.v6)
           send(named_port != nullptr ? named_port : table.port_for(hop), hop, state,
-               policy->next_hops.size());
+               {policy, policy->next_hops.size()});
     }
   }
 
-  /// `ways` is the number of equal routes.
-  void send(const network::Row* port, const Ip& neighbour, const State& before, std::size_t ways) {
-    const State state = before.one_of(ways);
-    course_.has_multipath = course_.has_multipath || (ways > 1 && !state.is_dropped);
+  void send(const network::Row* port, const Ip& neighbour, State state, const Fork& fork) {
+    // A way that comes back to the same equal routes only gets the same choices again.
+    const auto earlier = std::ranges::find_if(passed_, [&](const Passage& each) {
+      return each.fork == fork.origin && each.destination == state.destination;
+    });
+    state.choices =
+        earlier == passed_.end() ? std::min(state.choices * fork.ways, kMostWalkChoices) : earlier->choices;
+    course_.has_multipath = course_.has_multipath || (fork.ways > 1 && !state.is_dropped);
     if (!may_continue(state) || port == nullptr) return;
+    if (fork.ways > 1) passed_.push_back({fork.origin, state.destination, state.choices});
     leave_router(port, neighbour, state);
+    if (fork.ways > 1) passed_.pop_back();
     note_return(*port->parent, port, state);
   }
 
@@ -540,7 +551,6 @@ class Forwarding::Walk {
   }
 
   using Place = std::tuple<const network::Row*, const network::Row*, Via, bool>;
-  using Stay = std::pair<Place, std::size_t>;  ///< with the choices of the way so far
 
   const Forwarding& forwarding_;
   const Network& network_;
@@ -555,7 +565,8 @@ class Forwarding::Walk {
   std::size_t steps_ = 0;
   int depth_ = 0;
   std::set<const Translation*> translations_;
-  SmallVector<Stay, 4> active_;  ///< on the present way, which ends where it loops
+  SmallVector<Place, 4> active_;    ///< on the present way, which ends where it loops
+  SmallVector<Passage, 4> passed_;  ///< the forks of the present way
   std::set<std::tuple<Place, Sources, std::size_t>> seen_;
   /// The routers that may translate or answer the request, or send it outside. A reply that gets there has
   /// had so many choices.
