@@ -543,29 +543,59 @@ bridged_gateway() {
   [ "$(changes)" = '[true,false]' ]
 }
 
-@test "a comparison lists a backend that only one placement loses or gains" {
+# VXLAN does not carry the sender's port, so `local` allows only within a node.
+balancer_over_vxlan() {
   nodes 1 2
   add 'defaults.node.encap.types = ["vxlan"]' 'switches.b.ports."b[2-4]" = {}' \
     'load-balancers.l = { router = "r", vips = { "10.0.9.1:80" = "b/b1:80,b/b2:80,b/b3:80,b/b4:80" } }'
-  acl b dead to-lport 100 'outport == "b-b4" && ip' drop
-  # VXLAN does not carry the sender's port, so this allowance holds only within a node.
   acl b local to-lport 90 'inport == "b-to.r.b" && ip' allow
+}
+lose_everywhere() { acl b dead to-lport 100 'outport == "b-b4" && ip' drop; }
+lose_between_nodes() { acl b remote to-lport 80 "outport == {$1} && ip" drop; }
+# changes_to TARGET: whether traffic from a1 to it is newly allowed, and whether some is newly denied.
+changes_to() {
+  jq -c --arg to "$1" '[.newly_allowed, .newly_denied | any(.sources[0] == "a/a1" and .targets == [$to])]' result.json
+}
+
+@test "a comparison lists a backend that only one placement loses or gains" {
+  balancer_over_vxlan
+  lose_everywhere
   cp "$file" base
-  lose_between_nodes() {
-    cp base "$file"
-    acl b remote to-lport 80 "outport == {$1} && ip" drop
-  }
-  # compare BEFORE AFTER [IS_NEWLY_ALLOWED,IS_NEWLY_DENIED]
-  compare() {
-    lose_between_nodes "$1"
-    commit
-    lose_between_nodes "$2"
+  compare() { # LOST_BEFORE LOST_AFTER
+    cp base "$file" && lose_between_nodes "$1" && commit
+    cp base "$file" && lose_between_nodes "$2"
     run -0 kiln test --since HEAD --json-into result.json
-    [ "$(jq -c '[.newly_allowed, .newly_denied | any(.sources[0] == "a/a1" and .targets == ["10.0.9.1"])]' result.json)" = "$3" ]
   }
-  compare '"b-b4"' '"b-b1"' '[false,true]'
-  compare '"b-b1", "b-b2"' '"b-b1"' '[true,false]'
-  compare '"b-b4"' '"b-b1", "b-b2", "b-b3"' '[false,true]'
+  compare '"b-b4"' '"b-b1"'
+  [ "$(changes_to 10.0.9.1)" = '[false,true]' ]
+  compare '"b-b1", "b-b2"' '"b-b1"'
+  [ "$(changes_to 10.0.9.1)" = '[true,false]' ]
+  compare '"b-b4"' '"b-b1", "b-b2", "b-b3"'
+  [ "$(changes_to 10.0.9.1)" = '[false,true]' ]
+}
+
+@test "a comparison lists the loss of a placement for traffic that depends on its source port" {
+  balancer_over_vxlan
+  acl a port from-lport 100 'tcp.src == 40000' drop
+  commit
+  lose_everywhere
+  lose_between_nodes '"b-b1"'
+  run -0 kiln test --since HEAD --json-into result.json
+  [ "$(jq -c .newly_allowed result.json)" = '[]' ]
+  jq -e '.newly_denied | any(.targets[0] == "b/b1" and .condition == "depending on tcp.src")' result.json
+}
+
+@test "traffic that depends on the nodes does not change if a port gets one of several equal nodes" {
+  balancer_over_vxlan
+  lose_everywhere
+  lose_between_nodes '"b-b1"'
+  commit
+  for port in a.ports.a1 b.ports.b4; do
+    git checkout -q "$file"
+    add "switches.$port.options.requested-chassis = 'n2'"
+    run -0 kiln test --since HEAD --json-into result.json
+    [ "$(changes_to 10.0.9.1)" = '[false,false]' ]
+  done
 }
 
 @test "a placement that becomes undecided is not newly allowed" {

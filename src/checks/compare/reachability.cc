@@ -56,13 +56,15 @@ struct CellFinding {
   /// For an unknown access: the causes of its doubts, and the verdicts that occur.
   std::set<std::string> evidence = {};
   std::map<std::string, Placement> placements = {};  ///< by their text, if it is unknown or depends on them
-  std::optional<Placement> everywhere = {};          ///< if the same backends work with every placement
+  std::optional<Placement> everywhere = {};  ///< if the ordinary probe fares alike with every placement
 
   /// For a placement of the other version, in which other nodes may stand for their kinds.
   const Placement* counterpart_of(const Placement& placement) const {
     if (const auto same = placements.find(placement.text); same != placements.end()) return &same->second;
     for (const auto& [text, own] : placements)
       if (own.kind == placement.kind) return &own;
+    for (const auto& [text, own] : placements)
+      if (own.kind == placement.unfixed_kind || own.unfixed_kind == placement.kind) return &own;
     return everywhere ? &*everywhere : nullptr;
   }
   /// True if a placement of both versions has another verdict here.
@@ -78,10 +80,14 @@ struct CellFinding {
   /// True if a backend or a placement works better here than in the other version.
   bool works_beyond(const CellFinding& other) const {
     const auto is_better = [&](const Placement& own) { return works_better(own, other.counterpart_of(own)); };
-    const auto is_worse = [&](const Placement& there) { return works_better(*everywhere, &there); };
+    const auto is_worse = [&](const Placement& there) {
+      const Placement* const own = counterpart_of(there);
+      return own != nullptr && works_better(*own, &there);
+    };
     return !std::ranges::includes(other.receivers, receivers) ||
            std::ranges::any_of(std::views::values(placements), is_better) ||
-           (everywhere && std::ranges::any_of(std::views::values(other.placements), is_worse));
+           std::ranges::any_of(std::views::values(other.placements), is_worse) ||
+           (everywhere && other.everywhere && is_better(*everywhere));
   }
   /// A placement that is undecided only here, and why.
   std::optional<std::string> doubt_beyond(const CellFinding& other) const {
@@ -141,10 +147,11 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
   finding.has_proviso = outcome.proviso.has_value();
   if (outcome.verdict == Verdict::partial && outcome.placements.size() > 1)
     return with_placements(Access::some, "depending on the nodes of the ends");
-  if (outcome.verdict == Verdict::partial) {
-    finding.everywhere.emplace("", "", "", Verdict::partial).receivers = finding.receivers;
-    return with(Access::some, "for some backends or paths");
-  }
+  const auto everywhere = [&](std::string detail) {
+    finding.everywhere.emplace("", "", "", outcome.verdict).receivers = finding.receivers;
+    return with(Access::some, std::move(detail));
+  };
+  if (outcome.verdict == Verdict::partial) return everywhere("for some backends or paths");
   if (outcome.proviso) return with(Access::some, std::string(outcome.proviso->in_short));
   const auto works_by_itself = [](const ProbeResult& one) {
     return one.outcome.verdict != Verdict::deny && !one.outcome.proviso;
@@ -155,7 +162,7 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
     const auto fields = probe.header.unusual(probe.service.protocol);
     std::string detail = fmt::format("depending on {}", fields.front().first);
     if (finding.has_proviso && varied.proviso) detail += fmt::format("; {}", varied.proviso->in_short);
-    return with(Access::some, std::move(detail));
+    return everywhere(std::move(detail));
   }
   for (const ProbeResult& variant : result.variants)
     if (const auto doubt = doubt_of(variant.outcome)) return undecided(*doubt);

@@ -162,8 +162,8 @@ std::vector<std::string> Placements::fixed_nodes(const Participants& participant
 }
 
 /// A node with a gateway or a fixed port keeps its name. Any other is described by its equipment.
-std::string Placements::kind_of(const Placement& placement, const Participants& participants) const {
-  const std::vector<std::string> fixed = fixed_nodes(participants);
+std::string Placements::kind_of(const Placement& placement, const Participants& participants,
+                                const std::vector<std::string>& fixed) const {
   const auto describe = [&](const std::string& node) {
     if (node.empty() || participants.gateways.contains(node) || std::ranges::count(fixed, node) > 0)
       return node;
@@ -255,7 +255,11 @@ std::vector<Layout> Placements::layouts_of(const Participants& participants) con
       if (seen.emplace(layout.node_of, layout.entry, std::move(kinds)).second)
         layouts.push_back(std::move(layout));
     }
-  for (Layout& layout : layouts) layout.placement.kind = kind_of(layout.placement, participants);
+  const std::vector<std::string> fixed = fixed_nodes(participants);
+  for (Layout& layout : layouts) {
+    layout.placement.kind = kind_of(layout.placement, participants, fixed);
+    layout.placement.unfixed_kind = kind_of(layout.placement, participants, {});
+  }
   return layouts;
 }
 

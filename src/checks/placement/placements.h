@@ -58,7 +58,8 @@ class Placements {
   std::vector<std::string> fixed_nodes(const Port& port) const;
   bool can_run_on(const Port& port, const std::string& node) const;
   std::vector<std::string> fixed_nodes(const Participants& participants) const;
-  std::string kind_of(const Placement& placement, const Participants& participants) const;
+  std::string kind_of(const Placement& placement, const Participants& participants,
+                      const std::vector<std::string>& fixed) const;
   std::vector<std::string> candidates(const Participants& participants) const;
   Layout layout_of(const Participants& participants, const std::string& source, const std::string& target,
                    const std::vector<std::string>& nodes) const;

@@ -156,8 +156,9 @@ struct Placement {
   std::string text;         ///< "the source on the gateway node n1 and the target on another node"
   Verdict verdict = Verdict::unknown;
   std::string entry_node = {};  ///< "" unless an outside source sends to a router that runs on every node
-  std::string kind = {};   ///< the same for placements whose ends are on other nodes that are equipped alike
-  std::string doubt = {};  ///< why the verdict is `unknown`
+  std::string kind = {};  ///< the same for placements whose ends are on other nodes that are equipped alike
+  std::string unfixed_kind = {};         ///< its kind if no port had a fixed node
+  std::string doubt = {};                ///< why the verdict is `unknown`
   std::set<std::string> receivers = {};  ///< see Outcome::receivers(); only if the placements differ
 };
 
