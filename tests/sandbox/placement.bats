@@ -562,8 +562,11 @@ changes_to() {
   lose_everywhere
   cp "$file" base
   compare() { # LOST_BEFORE LOST_AFTER
-    cp base "$file" && lose_between_nodes "$1" && commit
-    cp base "$file" && lose_between_nodes "$2"
+    cp base "$file"
+    lose_between_nodes "$1"
+    commit
+    cp base "$file"
+    lose_between_nodes "$2"
     run -0 kiln test --since HEAD --json-into result.json
   }
   compare '"b-b4"' '"b-b1"'
