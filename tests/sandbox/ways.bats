@@ -99,6 +99,9 @@ guest_outside() { add 'switches.up.subnet = "203.0.113.0/24"' 'switches.up.gatew
   shows "a QoS rule sets the DSCP*ping a port instead"
 }
 
+# Each has its own hash, so some would miss a way if kiln counted too few.
+many_checks() { add 'checks = [' "$(printf "{ from = 'a/a1', to = '172.16.0.1', tcp = %s },\n" {80..179})" ']'; }
+
 @test "the equal routes before a service chain combine with the backends behind it" {
   local here="options.requested-chassis = 'sandbox'" link number
   add "switches.a.ports.a1.$here" 'routers.q.options.chassis = "sandbox"' 'routers.q.load-balancers = ["l"]' \
@@ -114,9 +117,32 @@ guest_outside() { add 'switches.up.subnet = "203.0.113.0/24"' 'switches.up.gatew
   route f back 0.0.0.0/0 10.0.8.1
   route r onward 172.16.0.0/24 10.0.9.2 'route-table = "inspected"'
   route q back 0.0.0.0/0 10.0.9.1
-  add 'checks = [' "$(printf "{ from = 'a/a1', to = '172.16.0.1', tcp = %s },\n" {80..103})" ']'
+  many_checks
   run -0 kiln test
   route r dead 172.16.0.0/16 10.0.7.77
+  run -1 kiln test --json-into result.json
+  [ "$(verdicts)" = partial ]
+}
+
+@test "the equal routes before a service chain combine with those behind it, which could lead back" {
+  local here="options.requested-chassis = 'sandbox'" number
+  sed -i '/^switches.a.router/d' "$file"
+  add "switches.a.ports.a1.$here" 'switches.a.gateway = "10.0.1.1"' 'switches.t = {}' \
+    'routers.r.ports.a = { switch = "a", networks = ["10.0.1.1/24"], options.route_table = "inspect" }' \
+    'routers.r.ports.t = { switch = "t", networks = ["10.0.9.1/24"] }' 'routers.f.ports.t = { switch = "t", networks = ["10.0.9.2/24"] }'
+  route r firewall 172.16.0.0/24 10.0.9.2 'route-table = "inspect"'
+  route f back 0.0.0.0/0 10.0.9.1
+  for number in 3 4; do
+    add "routers.x$number.options.chassis = 'sandbox'" "routers.x$number.load-balancers = ['l$number']" \
+      "routers.x$number.ports.t = { switch = 't', networks = ['10.0.9.$number/24'] }" \
+      "switches.c$number = { subnet = '10.0.$number.0/24', router = 'x$number', ports.p = { ip = '10.0.$number.11', $here } }" \
+      "load-balancers.l$number.vips = { '172.16.0.1' = '10.0.$number.11' }"
+    route "x$number" back 0.0.0.0/0 10.0.9.1
+    route r "to$number" 172.16.0.0/16 "10.0.9.$number"
+  done
+  many_checks
+  run -0 kiln test
+  route r dead 172.16.0.0/24 10.0.9.77 'route-table = "inspect"'
   run -1 kiln test --json-into result.json
   [ "$(verdicts)" = partial ]
 }

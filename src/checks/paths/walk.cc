@@ -92,6 +92,7 @@ class Forwarding::Walk {
     const void* fork;
     Via destination;
     std::size_t choices;  ///< of the way after the fork
+    auto operator<=>(const Passage&) const = default;
   };
   /// A place at which a reply may enter a router, with the addresses that the request had there.
   struct Return {
@@ -386,7 +387,7 @@ class Forwarding::Walk {
     const Place place(&router, inport, state.destination, state.is_dropped);
     if (!router.flag("enabled") || !may_continue(state) || std::ranges::count(active_, place) > 0) return;
     active_.push_back(place);
-    if (seen_.emplace(place, state.sources, state.choices).second) {
+    if (seen_.emplace(place, state.sources, state.choices, passed_).second) {
       if (const auto found = return_routers_.find(&router); is_reply_ && found != return_routers_.end())
         found->second = std::max(found->second, state.choices);
       course_.datapaths.insert(router.uuid);
@@ -567,7 +568,7 @@ class Forwarding::Walk {
   std::set<const Translation*> translations_;
   SmallVector<Place, 4> active_;    ///< on the present way, which ends where it loops
   SmallVector<Passage, 4> passed_;  ///< the forks of the present way
-  std::set<std::tuple<Place, Sources, std::size_t>> seen_;
+  std::set<std::tuple<Place, Sources, std::size_t, SmallVector<Passage, 4>>> seen_;
   /// The routers that may translate or answer the request, or send it outside. A reply that gets there has
   /// had so many choices.
   std::map<const network::Row*, std::size_t> return_routers_;
