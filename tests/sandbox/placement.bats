@@ -588,6 +588,16 @@ changes_to() {
   jq -e '.newly_denied | any(.targets[0] == "b/b1" and .condition == "depending on tcp.src")' result.json
 }
 
+@test "a comparison names the rules that a port's other groups bring to partly allowed traffic" {
+  drop_by_group 'inport == @one && tcp.dst == 22'
+  add 'switches.a.ports.a3 = {}' 'port-groups.low.ports = ["a/a3"]' \
+    'port-groups.low.acls.high = { direction = "from-lport", priority = 100, match = "inport == @low && tcp.src >= 50000", action = "drop" }'
+  commit
+  sed -i 's|one.ports = .*|one.ports = ["a/a3"]|; s|low.ports = .*|low.ports = ["a/a1"]|' "$file"
+  run -0 kiln test --since HEAD
+  shows "partly allowed in both versions*ACL low/high, ACL one/no"
+}
+
 @test "traffic that depends on the nodes does not change if a port gets one of several equal nodes" {
   balancer_over_vxlan
   lose_everywhere

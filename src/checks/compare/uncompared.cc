@@ -34,16 +34,36 @@ bool tests_other_packets(const Rule& rule) {
   });
 }
 
+struct RuleSelection {
+  const Network* network;
+  std::set<const Rule*> rules = {};
+};
+
+RuleSelection all_rules(const Analysis& analysis) {
+  RuleSelection all{&analysis.network};
+  for (const auto& [uuid, rule] : analysis.rules.all()) all.rules.insert(&rule);
+  return all;
+}
+
+RuleSelection rules_that_may_apply(const Analysis& analysis, const Probe& probe) {
+  RuleSelection met{&analysis.network};
+  for (const Leg& leg : {analysis.forwarding.request_of(probe), analysis.forwarding.reply_of(probe)})
+    for (const Uuid& datapath : leg.datapaths)
+      for (const Rule* const rule : analysis.rules.on(datapath))
+        if (analysis.rules.may_apply(*rule, leg)) met.rules.insert(rule);
+  return met;
+}
+
 /// The rules that the user wrote, and that the other version lacks.
-std::set<const Rule*> rules_only_in(const Rules& one, const Rules& other) {
+std::set<const Rule*> rules_only_in(const RuleSelection& one, const RuleSelection& other) {
   std::set<std::string> others;
-  for (const auto& [uuid, rule] : other.all()) others.insert(content_of(rule, other.network()));
+  for (const Rule* const rule : other.rules) others.insert(content_of(*rule, *other.network));
   std::set<const Rule*> found;
-  for (const auto& [uuid, rule] : one.all())
-    if (!rule.pipeline.empty() && !rule.datapaths.empty() &&
-        !others.contains(content_of(rule, one.network())) &&
-        one.network().name_of(rule.table, uuid).origin.empty())
-      found.insert(&rule);
+  for (const Rule* const rule : one.rules)
+    if (!rule->pipeline.empty() && !rule->datapaths.empty() &&
+        !others.contains(content_of(*rule, *one.network)) &&
+        one.network->name_of(rule->table, rule->uuid).origin.empty())
+      found.insert(rule);
   return found;
 }
 
@@ -167,13 +187,13 @@ TextMap rows_beyond_probes(const Network& network) {
 
 Uncompared::Uncompared(Versions<const Analysis*> analyses)
     : analyses_(analyses), networks_{&analyses.before->network, &analyses.after->network} {
-  const Rules& before = analyses.before->rules;
-  const Rules& after = analyses.after->rules;
-  changed_ = unmet_ = {rules_only_in(before, after), rules_only_in(after, before)};
+  const RuleSelection before = all_rules(*analyses.before);
+  const RuleSelection after = all_rules(*analyses.after);
+  unmet_ = {rules_only_in(before, after), rules_only_in(after, before)};
   for (const auto& [rules, unmet] : {std::pair(&before, &unmet_.before), std::pair(&after, &unmet_.after)})
     for (const Rule* const rule : *unmet)
       if (tests_other_packets(*rule))
-        differences_[kOtherPackets].insert(rules->network().name_of(rule->table, rule->uuid).title());
+        differences_[kOtherPackets].insert(rules->network->name_of(rule->table, rule->uuid).title());
 }
 
 void Uncompared::add_rows(const std::string& table, const Versions<Uuid>& row) {
@@ -328,15 +348,12 @@ void Uncompared::add_changed_echo(const End& host) {
 }
 
 void Uncompared::add_partial(const Versions<const Probe*>& probe) {
-  for (const auto& [analysis, sent, changed] : {std::tuple(analyses_.before, probe.before, &changed_.before),
-                                                std::tuple(analyses_.after, probe.after, &changed_.after)}) {
-    const Forwarding& forwarding = analysis->forwarding;
-    for (const Rule* const rule : *changed)
-      if (forwarding.rules().may_apply(*rule, forwarding.request_of(*sent)) ||
-          forwarding.rules().may_apply(*rule, forwarding.reply_of(*sent)))
-        differences_["connections that are partly allowed in both versions, and depend on "].insert(
-            forwarding.network().name_of(rule->table, rule->uuid).title());
-  }
+  const RuleSelection before = rules_that_may_apply(*analyses_.before, *probe.before);
+  const RuleSelection after = rules_that_may_apply(*analyses_.after, *probe.after);
+  for (const auto& [one, other] : {std::pair(&before, &after), std::pair(&after, &before)})
+    for (const Rule* const rule : rules_only_in(*one, *other))
+      differences_["connections that are partly allowed in both versions, and depend on "].insert(
+          one->network->name_of(rule->table, rule->uuid).title());
 }
 
 void Uncompared::cover(const Versions<const Probe*>& probe) {

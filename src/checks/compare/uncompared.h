@@ -30,7 +30,8 @@ class Uncompared {
   /// The collected echoes, in the same order for both versions. Only packets tell whether a result differs.
   const Versions<std::vector<Probe>>& echoes() const { return echoes_; }
   void add_changed_echo(const End& host);
-  /// Adds the changed rules that may shift which connections of this probe work. Both versions have it.
+  /// Adds the rules that apply to this probe in only one version. They may shift which of its connections
+  /// work.
   void add_partial(const Versions<const Probe*>& probe);
   /// Takes note of the changed rules that this probe can meet.
   void cover(const Versions<const Probe*>& probe);
@@ -53,7 +54,6 @@ class Uncompared {
   std::map<Versions<std::string>, std::set<End>>
       hosts_by_rules_;  ///< one echo stands for those with its rules
   Versions<std::vector<Probe>> echoes_;
-  Versions<std::set<const Rule*>> changed_;
   Versions<std::set<const Rule*>> unmet_;                     ///< the changed rules that no probe has met
   std::map<std::string, std::set<std::string>> differences_;  ///< the rows for each kind
 };
