@@ -19,8 +19,8 @@ foreach(script assertions drift_cases stored_formats wording)
   add_test(NAME meta/${script}-self-test COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/${script}.py" --self-test)
   set_tests_properties(meta/${script} meta/${script}-self-test PROPERTIES LABELS meta TIMEOUT 120)
 endforeach()
-# Checks of the scripts that CI runs.
-foreach(script classes install lint runner)
+# Checks of the scripts that run the tests.
+foreach(script classes figures install lint runner)
   add_test(NAME meta/${script} COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.py")
   set_tests_properties(meta/${script} PROPERTIES LABELS meta TIMEOUT 600)
 endforeach()
