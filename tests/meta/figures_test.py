@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 """Tests tests/fault/figures with a script in place of the fault tests."""
-import subprocess
 import unittest
 
 from scratch_repository import ROOT, ScratchRepository
@@ -18,8 +17,9 @@ class Figures(ScratchRepository):
     def setUp(self):
         super().setUp()
         self.write("build/fault_tests", FAULT_TESTS)
-        command = [ROOT / "tests/fault/figures", "build/fault_tests"]
-        self.lines = subprocess.check_output(command, cwd=self.root, text=True).splitlines()
+        result = self.call(ROOT / "tests/fault/figures", "build/fault_tests")
+        self.assertEqual(result.returncode, 0, result.stdout)
+        self.lines = result.stdout.splitlines()
 
     def test_the_tests_write_beside_their_program(self):
         self.assertEqual(list(self.root.rglob("unpacked")), [self.root / "build/unpacked"])
