@@ -6,6 +6,7 @@ With --built as the first argument, nothing is installed or built, and the varia
 import os
 import re
 import shutil
+import signal
 import sys
 import textwrap
 from collections import Counter
@@ -146,6 +147,7 @@ def check_builds(table: Table) -> int:
 
 
 def show_costs(table: Table, update: bool) -> int:
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # A reader such as `head` may close the pipe early.
     measured = history.measured_costs()
     if update:
         print(f"updated {table.update(measured)} rows of {PATH}")

@@ -100,6 +100,11 @@ class Table(ScratchCheck):
                           ["release", "--since"], ["costs", "update"]):
             self.assertEqual(self.call("./check", *arguments).returncode, 64, arguments)
 
+    def test_costs_end_quietly_if_nobody_reads_them(self):
+        self.commit()
+        result = self.call("bash", "-c", "exec > >(true); wait $!; ./check costs")
+        self.assertEqual((result.returncode, result.stdout), (-signal.SIGPIPE, ""))
+
 
 class Rounds(ScratchCheck):
     def setUp(self):
