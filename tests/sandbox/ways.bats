@@ -147,6 +147,31 @@ many_checks() { add 'checks = [' "$(printf "{ from = 'a/a1', to = '172.16.0.1', 
   [ "$(verdicts)" = partial ]
 }
 
+@test "a mesh of equal routes is closed if a rule drops each of its ways" {
+  local core gateway
+  add 'switches.t = {}' 'checks = [{ from = "a/a1", to = "172.16.0.1", tcp = 80, expect = "deny" }]'
+  for core in r:1 r2:2 r3:3; do
+    add "routers.${core%:*}.ports.t = { switch = 't', networks = ['10.0.9.${core#*:}/24'] }"
+    for gateway in {11..15}; do
+      route "${core%:*}" "x$gateway" 172.16.0.1/32 "10.0.9.$gateway"
+      route "x$gateway" "${core%:*}" 0.0.0.0/0 "10.0.9.${core#*:}"
+    done
+  done
+  for gateway in {11..15}; do
+    add "routers.x$gateway.options.chassis = 'sandbox'" "routers.x$gateway.load-balancers = ['l$gateway']" \
+      "routers.x$gateway.ports.t = { switch = 't', networks = ['10.0.9.$gateway/24'] }" \
+      "switches.c$gateway.subnet = '10.0.$gateway.0/24'" "switches.c$gateway.router = 'x$gateway'" \
+      "switches.c$gateway.ports.p.ip = '10.0.$gateway.11'" "load-balancers.l$gateway.vips = { '172.16.0.1' = '10.0.$gateway.11' }"
+    acl "c$gateway" no to-lport 9 tcp drop
+  done
+  run -0 kiln test
+  sed -i '/^switches.c15.acls/d' "$file"
+  run -1 kiln test
+  shows "at most 256 combinations"
+  acl a no from-lport 9 tcp drop
+  run -0 kiln test
+}
+
 @test "equal default routes count once, although the physical router could send a request back" {
   behind_edge
   route q inner 10.0.0.0/16 10.0.9.1

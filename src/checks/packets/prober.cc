@@ -31,7 +31,6 @@ namespace {
 
 /// The attempts of so many probes are in memory at a time.
 constexpr std::size_t kProbesAtOnce = 2000;
-constexpr std::size_t kMostChoices = 256;
 constexpr std::size_t kMostAssignments = 16;
 constexpr int kHighestTtl = 255;
 constexpr int kMostRepeats = 5;

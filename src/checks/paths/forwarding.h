@@ -22,6 +22,9 @@
 
 namespace kiln::checks {
 
+/// The combinations of backends and paths that one probe can cover.
+inline constexpr std::size_t kMostChoices = 256;
+
 /// A run follows millions of courses, so the usual ones allocate little memory.
 template <typename Value, std::size_t Usual>
 using SmallSet = boost::container::small_flat_set<Value, Usual>;

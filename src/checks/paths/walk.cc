@@ -18,7 +18,11 @@ namespace kiln::checks {
 namespace {
 
 constexpr std::size_t kMostWalkSteps = 20'000;
-constexpr std::size_t kMostWalkChoices = 1'000'000;
+
+/// All numbers of choices above the limit count as the same.
+std::size_t combined(std::size_t one, std::size_t other) {
+  return std::min(one * other, kMostChoices + 1);
+}
 
 /// The fields of a request that stay the same on its way.
 Packet first_packet(const Probe& probe, Packets packets) {
@@ -57,11 +61,12 @@ class Forwarding::Walk {
     follow_replies();
     course_.chooses_only_backend =
         translations_.size() == 1 && !course_.has_multipath && course_.choices == 1;
-    course_.choices = std::min(course_.choices * request_choices, kMostWalkChoices);
+    course_.choices = combined(course_.choices, request_choices);
   }
 
  private:
   using Sources = SmallVector<Ip, 3>;
+  using Place = std::tuple<const network::Row*, const network::Row*, Via, bool>;
   struct State {
     Via destination;
     Sources sources;
@@ -71,7 +76,7 @@ class Forwarding::Walk {
 
     State one_of(std::size_t count) const {
       State chosen = *this;
-      chosen.choices = std::min(choices * count, kMostWalkChoices);
+      chosen.choices = combined(choices, count);
       return chosen;
     }
     void add_source(const Ip& ip) {
@@ -383,11 +388,18 @@ class Forwarding::Walk {
     for (const FirstHop& hop : hops) enter(hop, state);
   }
 
+  /// Ways that meet again stay apart only while their choices count. A mesh of equal routes has too many.
+  bool is_first_visit(const Place& place, const State& state) {
+    if (state.is_dropped || course_.choices > kMostChoices)
+      return seen_.insert({place, state.sources, 0, {}}).second;
+    return seen_.emplace(place, state.sources, state.choices, passed_).second;
+  }
+
   void enter_router(const network::Row& router, const network::Row* inport, const State& state) {
     const Place place(&router, inport, state.destination, state.is_dropped);
     if (!router.flag("enabled") || !may_continue(state) || std::ranges::count(active_, place) > 0) return;
     active_.push_back(place);
-    if (seen_.emplace(place, state.sources, state.choices, passed_).second) {
+    if (is_first_visit(place, state)) {
       if (const auto found = return_routers_.find(&router); is_reply_ && found != return_routers_.end())
         found->second = std::max(found->second, state.choices);
       course_.datapaths.insert(router.uuid);
@@ -527,8 +539,7 @@ class Forwarding::Walk {
     const auto earlier = std::ranges::find_if(passed_, [&](const Passage& each) {
       return each.fork == fork.origin && each.destination == state.destination;
     });
-    state.choices =
-        earlier == passed_.end() ? std::min(state.choices * fork.ways, kMostWalkChoices) : earlier->choices;
+    state.choices = earlier == passed_.end() ? combined(state.choices, fork.ways) : earlier->choices;
     course_.has_multipath = course_.has_multipath || (fork.ways > 1 && !state.is_dropped);
     if (!may_continue(state) || port == nullptr) return;
     if (fork.ways > 1) passed_.push_back({fork.origin, state.destination, state.choices});
@@ -550,8 +561,6 @@ class Forwarding::Walk {
         enter_switch(link->second->port, {neighbour, parse_mac(binding.text("mac"))}, state);
     enter_switch(link->second->port, {neighbour}, state);
   }
-
-  using Place = std::tuple<const network::Row*, const network::Row*, Via, bool>;
 
   const Forwarding& forwarding_;
   const Network& network_;
