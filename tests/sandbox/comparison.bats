@@ -62,6 +62,34 @@ EDITS
   shows "partly allowed in both versions*ACL b/ftp"
 }
 
+@test "a security group that opens a service for some source ports only is named" {
+  add 'security-groups.web.ingress = [{ tcp = 80 }]'
+  acl b admin to-lport 30001 'tcp.dst == 80 && tcp.src == 1000' allow-related
+  acl b low to-lport 30000 'tcp.dst == 80 && tcp.src < 50000' drop
+  commit
+  sed -i 's/security-groups = "g"/security-groups = ["g", "web"]/' "$file"
+  run -0 kiln test --since HEAD
+  shows "partly allowed in both versions*ACL web/"
+}
+
+@test "a rule of which another branch applies to partly allowed traffic is named" {
+  add 'address-sets.one.addresses = ["10.0.1.11"]' 'address-sets.two.addresses = ["10.0.1.12"]'
+  acl a no from-lport 100 'tcp.dst == 22 && ((ip4.src == $one && tcp.src >= 50000) || (ip4.src == $two && tcp.src >= 60000))' drop
+  commit
+  sed -i 's/sets.one/sets.was/; s/sets.two/sets.one/; s/sets.was/sets.two/' "$file"
+  run -0 kiln test --since HEAD
+  shows "partly allowed in both versions*ACL a/no"
+}
+
+@test "a rule that moves along the path of partly allowed traffic is named" {
+  acl a admin from-lport 200 'tcp.dst == 22 && tcp.src >= 60000' allow-related
+  acl a no from-lport 100 'tcp.dst == 22 && tcp.src >= 50000' drop
+  commit
+  sed -i 's/switches.a.acls.no/switches.b.acls.no/' "$file"
+  run -0 kiln test --since HEAD
+  shows "partly allowed in both versions*ACL a/no, ACL b/no"
+}
+
 @test "an address set that begins to block DHCP or the gateway is listed" {
   add 'address-sets.blocked.addresses = ["192.0.2.1"]'
   acl a bogons from-lport 32000 'ip4.dst == $blocked' drop

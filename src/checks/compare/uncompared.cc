@@ -34,35 +34,61 @@ bool tests_other_packets(const Rule& rule) {
   });
 }
 
+bool is_filter(const Rule& rule) {
+  return !rule.pipeline.empty() && !rule.datapaths.empty();
+}
+
+bool is_written_rule(const Rule& rule, const Network& network) {
+  return network.name_of(rule.table, rule.uuid).origin.empty();
+}
+
+/// ACLs and policies of one version.
 struct RuleSelection {
   const Network* network;
-  std::set<const Rule*> rules = {};
+  std::multimap<std::string, const Rule*> rules = {};  ///< by what must be equal in the other version
+  bool tests_sender = false;  ///< a rule that the user wrote tests a field that the sender chooses
 };
 
 RuleSelection all_rules(const Analysis& analysis) {
   RuleSelection all{&analysis.network};
-  for (const auto& [uuid, rule] : analysis.rules.all()) all.rules.insert(&rule);
+  for (const auto& [uuid, rule] : analysis.rules.all())
+    if (is_filter(rule)) all.rules.emplace(content_of(rule, analysis.network), &rule);
   return all;
+}
+
+/// Equal for two rules that act alike on one datapath. Another branch of the same match may hold.
+std::string effect_of(const Rule& rule, const Uuid& datapath, const Packet& packet, const Rules& rules) {
+  const char* const table = rule.table == "ACL" ? "Logical_Switch" : "Logical_Router";
+  std::string effect =
+      rules.network().name_of(table, datapath).name + ' ' + content_of(rule, rules.network());
+  for (const match::Leaf& leaf : rule.leaves)
+    effect += fmt::format(" {:d}{:d}", rules.matcher().may_hold(leaf, packet, false),
+                          rules.matcher().must_hold(leaf, packet, false));
+  return effect;
 }
 
 RuleSelection rules_that_may_apply(const Analysis& analysis, const Probe& probe) {
   RuleSelection met{&analysis.network};
-  for (const Leg& leg : {analysis.forwarding.request_of(probe), analysis.forwarding.reply_of(probe)})
+  for (const bool is_request : {true, false}) {
+    const Leg leg = is_request ? analysis.forwarding.request_of(probe) : analysis.forwarding.reply_of(probe);
     for (const Uuid& datapath : leg.datapaths)
-      for (const Rule* const rule : analysis.rules.on(datapath))
-        if (analysis.rules.may_apply(*rule, leg)) met.rules.insert(rule);
+      for (const Rule* const rule : analysis.rules.on(datapath)) {
+        if (!is_filter(*rule) || !analysis.rules.may_apply(*rule, leg)) continue;
+        met.rules.emplace(
+            fmt::format("{} {}", is_request, effect_of(*rule, datapath, leg.packet, analysis.rules)), rule);
+        if (tests_chosen_field(*rule, is_request) && is_written_rule(*rule, analysis.network))
+          met.tests_sender = true;
+      }
+  }
   return met;
 }
 
-/// The rules that the user wrote, and that the other version lacks.
+/// The rules that the other version lacks. The probes show the whole effect of a generated rule, unless a
+/// written one can take some senders' packets away from it.
 std::set<const Rule*> rules_only_in(const RuleSelection& one, const RuleSelection& other) {
-  std::set<std::string> others;
-  for (const Rule* const rule : other.rules) others.insert(content_of(*rule, *other.network));
   std::set<const Rule*> found;
-  for (const Rule* const rule : one.rules)
-    if (!rule->pipeline.empty() && !rule->datapaths.empty() &&
-        !others.contains(content_of(*rule, *one.network)) &&
-        one.network->name_of(rule->table, rule->uuid).origin.empty())
+  for (const auto& [key, rule] : one.rules)
+    if (!other.rules.contains(key) && (one.tests_sender || is_written_rule(*rule, *one.network)))
       found.insert(rule);
   return found;
 }

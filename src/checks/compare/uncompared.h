@@ -30,8 +30,7 @@ class Uncompared {
   /// The collected echoes, in the same order for both versions. Only packets tell whether a result differs.
   const Versions<std::vector<Probe>>& echoes() const { return echoes_; }
   void add_changed_echo(const End& host);
-  /// Adds the rules that apply to this probe in only one version. They may shift which of its connections
-  /// work.
+  /// Adds the rules that apply to this probe differently now. They may shift which of its connections work.
   void add_partial(const Versions<const Probe*>& probe);
   /// Takes note of the changed rules that this probe can meet.
   void cover(const Versions<const Probe*>& probe);

@@ -45,14 +45,15 @@ class Matcher {
   /// in both has the same value in both.
   bool may_match_only(const match::Expression& expression, const Packet& one, const Packet& other,
                       bool negated = false) const;
+  /// The same as may_match() and must_match(), for one comparison.
+  bool may_hold(const match::Comparison& comparison, const Packet& packet, bool negated) const;
+  bool must_hold(const match::Comparison& comparison, const Packet& packet, bool negated) const;
   /// The result of a comparison for one value of its field.
   bool holds(const match::Comparison& comparison, Number value) const;
   /// The elements of an address set, which may be that of a port group.
   const std::vector<Pattern>& address_set(const std::string& name) const;
 
  private:
-  bool may_hold(const match::Comparison& comparison, const Packet& packet, bool negated) const;
-  bool must_hold(const match::Comparison& comparison, const Packet& packet, bool negated) const;
   bool names_link(const match::Constant& constant) const;
 
   const Network& network_;

@@ -107,6 +107,11 @@ int dhcp_ports(const Service& service) {
   return 0;
 }
 
+bool tests_chosen_field(const Rule& rule, bool is_request) {
+  return std::ranges::any_of(
+      rule.leaves, [&](const match::Leaf& leaf) { return position_of(leaf.field, is_request).has_value(); });
+}
+
 Variants::Variants(const Forwarding& forwarding) : forwarding_(forwarding), rules_(forwarding.rules()) {
   const Rules& rules = rules_;
   for (const auto& [uuid, rule] : rules.all()) {

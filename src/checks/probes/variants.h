@@ -17,6 +17,9 @@ namespace kiln::checks {
 /// of a probe to such a service is sent from either port.
 int dhcp_ports(const Service& service);
 
+/// True if the rule tests a field that the sender chooses, as it appears in the request or in the reply.
+bool tests_chosen_field(const Rule& rule, bool is_request);
+
 /// Copies of a probe with other values in the header fields that the sender chooses.
 struct Variation {
   std::vector<Probe> probes = {};
