@@ -124,6 +124,8 @@ def results(release, directory, *options):
     result = json.loads(Path(directory, "out.json").read_text())
     found = {key: result[key] for key in ("newly_allowed", "newly_denied", "changed_checks")}
     found["undecided"] = undecided_ports(result["undecided"])
+    for reason in sorted({flow["condition"] for flow in result["undecided"]}):
+        print("undecided", *options, reason, flush=True)
     found["not compared"] = [line for line in result["not_compared"] if "in both versions" not in line]
     found |= {f"matrix row {row[:80]}": row for row in re.findall(r'<tr><th scope="row">.*', done.stdout)}
     for number, check in enumerate(result["checks"]):
