@@ -163,6 +163,12 @@ std::string why_dropped_in(const std::string& stage) {
   return "drops the packet in the stage " + stage;
 }
 
+/// True for the line of a trace in which OVN drops a frame because its output port is its input port.
+bool is_loopback_drop(const std::string& line) {
+  const std::vector<std::uint64_t> inport = numbers_after(line, "reg10=0/0x1,reg14=0x");
+  return !inport.empty() && inport == numbers_after(line, ",reg15=0x");
+}
+
 /// The port by which a packet leaves a switch. Its MAC address selects the port, which may be a host that
 /// forwards it. The IP address counts too, because a trace does not show the MAC address of a hairpin.
 PortChoice outport_of(const AclHit& hit, bool v6, const Network& network) {
@@ -349,6 +355,7 @@ Result<> Explainer::follow(const Entry& entry, const End& sender, const End& rec
   sandbox::Control& vswitchd = testbed_.running_chassis()[entry.chassis]->vswitchd();
   auto& [seen, datapath] = position;
   PortChoice routed_to{{}, true};
+  bool has_one_outport = false;  // a flood also tries the input port
   for (std::size_t at = 0; at < chain.size(); ++at) {
     const std::string& flow = *chain[at];
     for (const std::string* const next : next_flows(flow, flows))
@@ -358,6 +365,11 @@ Result<> Explainer::follow(const Entry& entry, const End& sender, const End& rec
     for (const std::string& line :
          split(std::string_view(trace).substr(0, trace.find("\nFinal flow:")), '\n')) {
       read_trace_line(line, seen.packet);
+      if (has_one_outport && is_loopback_drop(line)) {
+        Hop& hop = hops.emplace_back(testbed_.network().name_of(datapath->first, datapath->second));
+        hop.detail = "finds the destination MAC address only on the port that sent the frame";
+        hop.drops = true;
+      }
       const std::vector<std::uint64_t> cookies = numbers_after(line, ", cookie 0x");
       const std::vector<std::uint64_t> keys = numbers_after(line, "metadata=0x");
       if (cookies.empty()) continue;
@@ -370,6 +382,7 @@ Result<> Explainer::follow(const Entry& entry, const End& sender, const End& rec
         hops.push_back(testbed_.network().name_of(entered->second.first, entered->second.second));
       datapath = &entered->second;
       add_hop(*logical, *datapath, sender, receiver, hops);
+      has_one_outport = logical->stage.starts_with("ls_in_l2") && !logical->actions.contains("_MC_");
       if (logical->stage == "lr_in_admission") seen.packet.inport = port_of_admission(*logical);
       read_echo_reply(logical->actions, seen);
       if (logical->stage.starts_with("lr_in_ip_routing") && logical->actions.contains(kSetsOutport))
