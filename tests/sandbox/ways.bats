@@ -240,7 +240,7 @@ many_checks() { add 'checks = [' "$(printf "{ from = 'a/a1', to = '172.16.0.1', 
 
 # bats test_tags=each-release
 @test "a request is denied if a router resolves its next hop to its own MAC address" {
-  # A router learns that for its VIP from its own announcement, at a time that no test can choose.
+  # A router can learn such a binding for its own VIP, at a time that no test can choose.
   edge 'mac = "02:00:00:00:00:02"'
   add 'switches.c = { subnet = "10.0.3.0/24", router = "q", ports.c1.ip = "10.0.3.11" }' \
     'checks = [{ from = "c/c1", to = "203.0.113.7", tcp = 80, expect = "deny" }]' \

@@ -283,6 +283,13 @@ std::optional<Uuid> Explainer::acting_nat(const LogicalFlow& flow, const Uuid& r
   return std::nullopt;
 }
 
+Hop Explainer::drop_at(const RowId& row, std::string reason) const {
+  Hop hop = testbed_.network().name_of(row.first, row.second);
+  hop.detail = std::move(reason);
+  hop.drops = true;
+  return hop;
+}
+
 void Explainer::add_hop(const LogicalFlow& flow, const RowId& datapath, const End& sender,
                         const End& receiver, std::vector<Hop>& hops) {
   const Network& network = testbed_.network();
@@ -298,16 +305,13 @@ void Explainer::add_hop(const LogicalFlow& flow, const RowId& datapath, const En
              (hops.empty() || !hops.back().drops)) {
     const std::string& port = (flow.stage.starts_with("ls_in") ? sender : receiver).port;
     const bool by_port = flow.stage.contains("port_sec") && !port.empty();
-    hop = by_port ? network.name_of("Logical_Switch_Port", network.ports().at(port).uuid)
-                  : network.name_of(datapath.first, datapath.second);
-    hop.detail = by_port ? "is disabled, or its port security drops the packet" : why_dropped_in(flow.stage);
-    hop.drops = true;
+    hop = by_port ? drop_at({"Logical_Switch_Port", network.ports().at(port).uuid},
+                            "is disabled, or its port security drops the packet")
+                  : drop_at(datapath, why_dropped_in(flow.stage));
   } else if (flow.stage == "lr_in_arp_request" &&
              (flow.actions.contains("arp {") || flow.actions.contains("nd_ns {"))) {
-    hop = network.name_of(datapath.first, datapath.second);
-    hop.detail = "gets no answer from the next hop";
+    hop = drop_at(datapath, "gets no answer from the next hop");
     lacks_next_hop_ = true;
-    hop.drops = true;
   } else {
     return;
   }
@@ -365,11 +369,9 @@ Result<> Explainer::follow(const Entry& entry, const End& sender, const End& rec
     for (const std::string& line :
          split(std::string_view(trace).substr(0, trace.find("\nFinal flow:")), '\n')) {
       read_trace_line(line, seen.packet);
-      if (has_one_outport && is_loopback_drop(line)) {
-        Hop& hop = hops.emplace_back(testbed_.network().name_of(datapath->first, datapath->second));
-        hop.detail = "finds the destination MAC address only on the port that sent the frame";
-        hop.drops = true;
-      }
+      if (has_one_outport && is_loopback_drop(line))
+        hops.push_back(
+            drop_at(*datapath, "finds the destination MAC address only on the port that sent the frame"));
       const std::vector<std::uint64_t> cookies = numbers_after(line, ", cookie 0x");
       const std::vector<std::uint64_t> keys = numbers_after(line, "metadata=0x");
       if (cookies.empty()) continue;

@@ -63,6 +63,7 @@ class Explainer {
   PortChoice port_of_admission(const LogicalFlow& flow);
   PortChoice router_port(const std::string& name);
   std::optional<Uuid> acting_nat(const LogicalFlow& flow, const Uuid& router, const Uuid& hinted);
+  Hop drop_at(const RowId& row, std::string reason) const;
   void add_hop(const LogicalFlow& flow, const RowId& datapath, const End& sender, const End& receiver,
                std::vector<Hop>& hops);
 
