@@ -69,7 +69,7 @@ EDITS
   commit
   sed -i 's/security-groups = "g"/security-groups = ["g", "web"]/' "$file"
   run -0 kiln test --since HEAD
-  shows "partly allowed in both versions*ACL web/"
+  shows "to b/b1 on tcp/80 are partly allowed in both versions*ACL web/"
 }
 
 @test "a rule of which another branch applies to partly allowed traffic is named" {

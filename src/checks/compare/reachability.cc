@@ -336,7 +336,7 @@ class Evaluation {
       }
     }
     if (const ComparisonPlan::Version* const before = plan_.before()) {
-      Uncompared uncompared = find_uncompared(before->analysis, allowed, denied);
+      Uncompared uncompared = find_uncompared(before->analysis, allowed, denied, unlisted);
       KILN_TRY(ping_routers(testbeds, uncompared));
       if (exempts_every_port(testbeds.after->version())) uncompared.add_dns_exemptions(plan_.ports());
       result.not_compared = uncompared.lines();
@@ -374,7 +374,8 @@ class Evaluation {
     return join(parts, ", ") + (endpoints.parts.size() > kShown ? " and others" : "");
   }
 
-  Uncompared find_uncompared(const Analysis& before, const Changes& allowed, const Changes& denied) const {
+  Uncompared find_uncompared(const Analysis& before, const Changes& allowed, const Changes& denied,
+                             Changes& unlisted) const {
     const auto pairs_in = [](const Changes& changes) {
       std::set<std::pair<std::size_t, std::size_t>> pairs;
       for (const auto& [condition, cells] : changes)
@@ -398,7 +399,9 @@ class Evaluation {
       const Versions<const Probe*> probe{then ? &*then : nullptr, now ? &*now : nullptr};
       const std::pair pair(cells_[at].from, cells_[at].to);
       uncompared.cover(probe);
-      if (cells_[at].access == Versions<Access>{Access::some, Access::some}) uncompared.add_partial(probe);
+      if (cells_[at].access == Versions<Access>{Access::some, Access::some})
+        if (const std::string rules = uncompared.changed_rules_of(probe); !rules.empty())
+          unlisted["are partly allowed in both versions, and depend on " + rules].push_back(&cells_[at]);
       if (cells_[at].protocol != Protocol::icmp) continue;
       uncompared.add_other_protocols(probe, opened.contains(pair), closed.contains(pair));
       if (then && now && !with_changed_echo.contains(pair.first) && !classes_.all[pair.first].is_further)

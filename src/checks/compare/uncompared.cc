@@ -56,29 +56,35 @@ RuleSelection all_rules(const Analysis& analysis) {
   return all;
 }
 
-/// Equal for two rules that act alike on one datapath. Another branch of the same match may hold.
-std::string effect_of(const Rule& rule, const Uuid& datapath, const Packet& packet, const Rules& rules) {
-  const char* const table = rule.table == "ACL" ? "Logical_Switch" : "Logical_Router";
-  std::string effect =
-      rules.network().name_of(table, datapath).name + ' ' + content_of(rule, rules.network());
+/// Equal for two rules that act alike on the packet. Another branch of the same match may hold.
+std::string content_for(const Packet& packet, const Rule& rule, const Rules& rules) {
+  std::string content = content_of(rule, rules.network());
   for (const match::Leaf& leaf : rule.leaves)
-    effect += fmt::format(" {:d}{:d}", rules.matcher().may_hold(leaf, packet, false),
-                          rules.matcher().must_hold(leaf, packet, false));
-  return effect;
+    content += fmt::format(" {:d}{:d}", rules.matcher().may_hold(leaf, packet, false),
+                           rules.matcher().must_hold(leaf, packet, false));
+  return content;
+}
+
+std::string name_of_datapath(const Uuid& datapath, const Network& network) {
+  return network
+      .name_of(network.switches().contains(datapath) ? "Logical_Switch" : "Logical_Router", datapath)
+      .name;
 }
 
 RuleSelection rules_that_may_apply(const Analysis& analysis, const Probe& probe) {
   RuleSelection met{&analysis.network};
   for (const bool is_request : {true, false}) {
     const Leg leg = is_request ? analysis.forwarding.request_of(probe) : analysis.forwarding.reply_of(probe);
-    for (const Uuid& datapath : leg.datapaths)
+    for (const Uuid& datapath : leg.datapaths) {
+      const std::string place =
+          fmt::format("{} {} ", is_request, name_of_datapath(datapath, analysis.network));
       for (const Rule* const rule : analysis.rules.on(datapath)) {
         if (!is_filter(*rule) || !analysis.rules.may_apply(*rule, leg)) continue;
-        met.rules.emplace(
-            fmt::format("{} {}", is_request, effect_of(*rule, datapath, leg.packet, analysis.rules)), rule);
+        met.rules.emplace(place + content_for(leg.packet, *rule, analysis.rules), rule);
         if (tests_chosen_field(*rule, is_request) && is_written_rule(*rule, analysis.network))
           met.tests_sender = true;
       }
+    }
   }
   return met;
 }
@@ -207,6 +213,14 @@ TextMap rows_beyond_probes(const Network& network) {
     if (row.text("type") == "snat" && is_written(row))
       add(row, "snat " + row.text("logical-ip") + ' ' + row.text("external-ip"));
   return titles;
+}
+
+std::string list_of_rows(const std::set<std::string>& rows) {
+  constexpr std::size_t kShownRows = 8;
+  std::vector<std::string> shown(rows.begin(), rows.end());
+  shown.resize(std::min(shown.size(), kShownRows));
+  return join(shown, ", ") +
+         (rows.size() > shown.size() ? fmt::format(" and {} more", rows.size() - shown.size()) : "");
 }
 
 }  // namespace
@@ -373,13 +387,14 @@ void Uncompared::add_changed_echo(const End& host) {
                                                                                          : host.port);
 }
 
-void Uncompared::add_partial(const Versions<const Probe*>& probe) {
+std::string Uncompared::changed_rules_of(const Versions<const Probe*>& probe) const {
   const RuleSelection before = rules_that_may_apply(*analyses_.before, *probe.before);
   const RuleSelection after = rules_that_may_apply(*analyses_.after, *probe.after);
+  std::set<std::string> titles;
   for (const auto& [one, other] : {std::pair(&before, &after), std::pair(&after, &before)})
     for (const Rule* const rule : rules_only_in(*one, *other))
-      differences_["connections that are partly allowed in both versions, and depend on "].insert(
-          one->network->name_of(rule->table, rule->uuid).title());
+      titles.insert(one->network->name_of(rule->table, rule->uuid).title());
+  return list_of_rows(titles);
 }
 
 void Uncompared::cover(const Versions<const Probe*>& probe) {
@@ -429,20 +444,14 @@ void Uncompared::add_other_protocols(const Versions<const Probe*>& echo, bool op
 }
 
 std::vector<std::string> Uncompared::lines() const {
-  constexpr std::size_t kShownRows = 8;
   std::map<std::string, std::set<std::string>> differences = differences_;
   for (const auto& [network, unmet] :
        {std::pair(networks_.before, &unmet_.before), std::pair(networks_.after, &unmet_.after)})
     for (const Rule* const rule : *unmet)
       differences[kOtherPackets].insert(network->name_of(rule->table, rule->uuid).title());
   std::vector<std::string> lines;
-  for (const auto& [kind, rows] : differences) {
-    std::vector<std::string> shown(rows.begin(), rows.end());
-    shown.resize(std::min(shown.size(), kShownRows));
-    lines.push_back(
-        kind + join(shown, ", ") +
-        (rows.size() > shown.size() ? fmt::format(" and {} more", rows.size() - shown.size()) : ""));
-  }
+  lines.reserve(differences.size());
+  for (const auto& [kind, rows] : differences) lines.push_back(kind + list_of_rows(rows));
   return lines;
 }
 

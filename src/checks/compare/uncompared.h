@@ -30,8 +30,9 @@ class Uncompared {
   /// The collected echoes, in the same order for both versions. Only packets tell whether a result differs.
   const Versions<std::vector<Probe>>& echoes() const { return echoes_; }
   void add_changed_echo(const End& host);
-  /// Adds the rules that apply to this probe differently now. They may shift which of its connections work.
-  void add_partial(const Versions<const Probe*>& probe);
+  /// Names the rules that apply to this probe differently now, if any. They may shift which of its
+  /// connections work.
+  std::string changed_rules_of(const Versions<const Probe*>& probe) const;
   /// Takes note of the changed rules that this probe can meet.
   void cover(const Versions<const Probe*>& probe);
   /// Adds the rules that treat other protocols between the ends of this echo probe differently now. `opened`
