@@ -81,6 +81,59 @@ EDITS
   shows "partly allowed in both versions*ACL a/no"
 }
 
+@test "a NAT rule that translates more source ports than before is named" {
+  add 'routers.r.nat.in = { type = "dnat", external-ip = "203.0.113.5", logical-ip = "10.0.1.11", match = "tcp.dst == 22 && tcp.src <= 1023" }'
+  commit
+  sed -i 's/tcp.src <= 1023/tcp.src <= 30000/' "$file"
+  run -0 kiln test --since HEAD --ovn 25.03
+  shows "on tcp/22 are partly allowed in both versions*NAT rule r/in"
+}
+
+# The rules that test the source port stay the same in these scenarios.
+lists_only() { # KEY PORT
+  run -0 kiln test --since HEAD --json-into result.json
+  jq -e --arg key "$1" --arg port "$2" '(.newly_allowed + .newly_denied) == .[$key] and .not_compared == [] and
+    any(.[$key][]; (.sources | index($port)) and .ports == [{ first: 22, last: 22 }] and .condition == "depending on tcp.src")' result.json
+}
+
+@test "source ports are newly allowed if their switch begins to track connections" {
+  add 'switches.a.ports.a2.ip = "10.0.1.12"'
+  acl a request to-lport 100 'tcp.dst == 22 && tcp.src >= 60000' drop
+  acl a reply from-lport 100 'tcp.src == 22 && tcp.dst >= 55000' drop
+  commit
+  acl a other to-lport 100 'udp.dst == 5000' allow-related
+  lists_only newly_allowed a/a1
+}
+
+@test "source ports are newly denied if their host enters a set of MAC addresses" {
+  add 'switches.a.ports.a1.mac = "02:00:00:00:00:11"' 'address-sets.macs.addresses = ["02:00:00:00:00:99"]'
+  acl a all from-lport 100 'tcp.dst == 22 && tcp.src >= 60000' drop
+  acl a some from-lport 101 'eth.src == $macs && tcp.dst == 22 && tcp.src >= 55000' drop
+  commit
+  sed -i 's/00:99/00:11/' "$file"
+  lists_only newly_denied a/a1
+}
+
+@test "source ports are newly allowed if a set has the translated address in place of their host's" {
+  add 'address-sets.s.addresses = ["10.0.1.11"]'
+  acl a all from-lport 100 'tcp.dst == 22 && tcp.src >= 60000' drop
+  acl a some from-lport 101 'ip4.src == $s && ip4.dst != 10.0.0.0/8 && tcp.dst == 22 && tcp.src >= 55000' drop
+  commit
+  sed -i '/address-sets.s/s/10.0.1.11/203.0.113.2/' "$file"
+  lists_only newly_allowed a/a1
+}
+
+@test "rules for source ports are named if only some backends work in both versions" {
+  add 'switches.b.ports.b9.ip = "10.0.2.19"' 'address-sets.macs.addresses = ["02:00:00:00:00:99"]' \
+    'switches.a.ports.a1.mac = "02:00:00:00:00:11"' \
+    'load-balancers.l = { router = "r", vips = { "10.0.9.80:80" = "b/b1:80,b/b9:80" } }'
+  acl a some from-lport 101 'eth.src == $macs && tcp.dst == 80 && tcp.src >= 55000' drop
+  commit
+  sed -i 's/00:99/00:11/' "$file"
+  run -0 kiln test --since HEAD
+  shows "to 10.0.9.80* on tcp/80 are partly allowed in both versions, and depend on ACL a/some"
+}
+
 @test "a rule that moves along the path of partly allowed traffic is named" {
   acl a admin from-lport 200 'tcp.dst == 22 && tcp.src >= 60000' allow-related
   acl a no from-lport 100 'tcp.dst == 22 && tcp.src >= 50000' drop

@@ -56,7 +56,8 @@ struct CellFinding {
   /// For an unknown access: the causes of its doubts, and the verdicts that occur.
   std::set<std::string> evidence = {};
   std::map<std::string, Placement> placements = {};  ///< by their text, if it is unknown or depends on them
-  std::optional<Placement> everywhere = {};  ///< if the ordinary probe fares alike with every placement
+  std::optional<Placement> everywhere = {};   ///< if the ordinary probe fares alike with every placement
+  std::map<Header, Placement> variants = {};  ///< those with a certain verdict, if only some connections work
 
   /// For a placement of the other version, in which other nodes may stand for their kinds.
   const Placement* counterpart_of(const Placement& placement) const {
@@ -77,14 +78,24 @@ struct CellFinding {
   bool has_same_doubt(const CellFinding& other) const {
     return evidence == other.evidence && !differs_from(other) && !other.differs_from(*this);
   }
-  /// True if a backend or a placement works better here than in the other version.
+  /// True if both versions have a certain verdict for the same variants.
+  bool has_variants_of(const CellFinding& other) const {
+    return !variants.empty() &&
+           std::ranges::equal(std::views::keys(variants), std::views::keys(other.variants));
+  }
+  /// True if a backend, a placement or a variant works better here than in the other version.
   bool works_beyond(const CellFinding& other) const {
     const auto is_better = [&](const Placement& own) { return works_better(own, other.counterpart_of(own)); };
     const auto is_worse = [&](const Placement& there) {
       const Placement* const own = counterpart_of(there);
       return own != nullptr && works_better(*own, &there);
     };
+    const auto is_better_variant = [&](const auto& own) {
+      const auto there = other.variants.find(own.first);
+      return there != other.variants.end() && works_better(own.second, &there->second);
+    };
     return !std::ranges::includes(other.receivers, receivers) ||
+           std::ranges::any_of(variants, is_better_variant) ||
            std::ranges::any_of(std::views::values(placements), is_better) ||
            std::ranges::any_of(std::views::values(other.placements), is_worse) ||
            (everywhere && other.everywhere && is_better(*everywhere));
@@ -162,6 +173,10 @@ CellFinding finding_of(const Examination& result, const std::map<std::string, st
     const auto fields = probe.header.unusual(probe.service.protocol);
     std::string detail = fmt::format("depending on {}", fields.front().first);
     if (finding.has_proviso && varied.proviso) detail += fmt::format("; {}", varied.proviso->in_short);
+    for (const auto& [each, fate] : result.variants)
+      if (!doubt_of(fate))
+        finding.variants.try_emplace(each.header, "", "", "", fate.verdict).first->second.receivers =
+            relabelled(fate.receivers());
     return everywhere(std::move(detail));
   }
   for (const ProbeResult& variant : result.variants)
@@ -399,9 +414,13 @@ class Evaluation {
       const Versions<const Probe*> probe{then ? &*then : nullptr, now ? &*now : nullptr};
       const std::pair pair(cells_[at].from, cells_[at].to);
       uncompared.cover(probe);
-      if (cells_[at].access == Versions<Access>{Access::some, Access::some})
-        if (const std::string rules = uncompared.changed_rules_of(probe); !rules.empty())
+      if (cells_[at].access == Versions<Access>{Access::some, Access::some}) {
+        const Versions<CellFinding> found = findings_of(at);
+        const std::string rules =
+            uncompared.unprobed_rules_of(probe, found.after.has_variants_of(found.before));
+        if (!rules.empty())
           unlisted["are partly allowed in both versions, and depend on " + rules].push_back(&cells_[at]);
+      }
       if (cells_[at].protocol != Protocol::icmp) continue;
       uncompared.add_other_protocols(probe, opened.contains(pair), closed.contains(pair));
       if (then && now && !with_changed_echo.contains(pair.first) && !classes_.all[pair.first].is_further)

@@ -42,11 +42,12 @@ bool is_written_rule(const Rule& rule, const Network& network) {
   return network.name_of(rule.table, rule.uuid).origin.empty();
 }
 
-/// ACLs and policies of one version.
+/// Rules of one version.
 struct RuleSelection {
   const Network* network;
   std::multimap<std::string, const Rule*> rules = {};  ///< by what must be equal in the other version
-  bool tests_sender = false;  ///< a rule that the user wrote tests a field that the sender chooses
+  std::set<const Rule*> on_sender =
+      {};  ///< those that the user wrote and that test a field that the sender chooses
 };
 
 RuleSelection all_rules(const Analysis& analysis) {
@@ -79,10 +80,10 @@ RuleSelection rules_that_may_apply(const Analysis& analysis, const Probe& probe)
       const std::string place =
           fmt::format("{} {} ", is_request, name_of_datapath(datapath, analysis.network));
       for (const Rule* const rule : analysis.rules.on(datapath)) {
-        if (!is_filter(*rule) || !analysis.rules.may_apply(*rule, leg)) continue;
+        const bool tests_sender = tests_chosen_field(*rule, is_request);
+        if ((!is_filter(*rule) && !tests_sender) || !analysis.rules.may_apply(*rule, leg)) continue;
         met.rules.emplace(place + content_for(leg.packet, *rule, analysis.rules), rule);
-        if (tests_chosen_field(*rule, is_request) && is_written_rule(*rule, analysis.network))
-          met.tests_sender = true;
+        if (tests_sender && is_written_rule(*rule, analysis.network)) met.on_sender.insert(rule);
       }
     }
   }
@@ -94,7 +95,7 @@ RuleSelection rules_that_may_apply(const Analysis& analysis, const Probe& probe)
 std::set<const Rule*> rules_only_in(const RuleSelection& one, const RuleSelection& other) {
   std::set<const Rule*> found;
   for (const auto& [key, rule] : one.rules)
-    if (!other.rules.contains(key) && (one.tests_sender || is_written_rule(*rule, *one.network)))
+    if (!other.rules.contains(key) && (!one.on_sender.empty() || is_written_rule(*rule, *one.network)))
       found.insert(rule);
   return found;
 }
@@ -387,13 +388,16 @@ void Uncompared::add_changed_echo(const End& host) {
                                                                                          : host.port);
 }
 
-std::string Uncompared::changed_rules_of(const Versions<const Probe*>& probe) const {
+std::string Uncompared::unprobed_rules_of(const Versions<const Probe*>& probe, bool has_same_variants) const {
   const RuleSelection before = rules_that_may_apply(*analyses_.before, *probe.before);
   const RuleSelection after = rules_that_may_apply(*analyses_.after, *probe.after);
   std::set<std::string> titles;
-  for (const auto& [one, other] : {std::pair(&before, &after), std::pair(&after, &before)})
-    for (const Rule* const rule : rules_only_in(*one, *other))
+  for (const auto& [one, other] : {std::pair(&before, &after), std::pair(&after, &before)}) {
+    std::set<const Rule*> rules = rules_only_in(*one, *other);
+    if (!has_same_variants) rules.insert(one->on_sender.begin(), one->on_sender.end());
+    for (const Rule* const rule : rules)
       titles.insert(one->network->name_of(rule->table, rule->uuid).title());
+  }
   return list_of_rows(titles);
 }
 

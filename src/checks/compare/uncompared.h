@@ -30,9 +30,9 @@ class Uncompared {
   /// The collected echoes, in the same order for both versions. Only packets tell whether a result differs.
   const Versions<std::vector<Probe>>& echoes() const { return echoes_; }
   void add_changed_echo(const End& host);
-  /// Names the rules that apply to this probe differently now, if any. They may shift which of its
-  /// connections work.
-  std::string changed_rules_of(const Versions<const Probe*>& probe) const;
+  /// Names the rules that may shift which connections of this probe work: those that apply differently now
+  /// and, unless both versions were sent the same variants, those that tell the variants apart.
+  std::string unprobed_rules_of(const Versions<const Probe*>& probe, bool has_same_variants) const;
   /// Takes note of the changed rules that this probe can meet.
   void cover(const Versions<const Probe*>& probe);
   /// Adds the rules that treat other protocols between the ends of this echo probe differently now. `opened`
