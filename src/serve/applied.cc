@@ -22,7 +22,8 @@ bool is_of_first_release(const rows::RowStore& rows) {
   if (rows.find(resources::api_sequence::kTable, resources::api_sequence::row_uuid()) == nullptr)
     return false;
   const std::string prefix = std::string(kApiOwner) + ':';
-  for (const RowKind* kind : {&catalog::logical_router(), &catalog::logical_switch(), &catalog::acl()})
+  for (const RowKind* kind : {&catalog::logical_router(), &catalog::logical_switch(),
+                              &catalog::logical_switch_port(), &catalog::acl()})
     for (const Uuid& uuid : rows.marked_with_prefix(*kind, prefix))
       if (const ovsdb::Value& ids = ovsdb::column(*rows.find(kind->table, uuid), "external_ids");
           ids.find(kKeysKey) != nullptr || ids.find(kOvirtKeysKey) != nullptr ||

@@ -160,6 +160,9 @@ Outcome<> SettingsKeeper::publish_and_reconcile() {
     KILN_TRY_ASSIGN(Reconciliation found, reconcile(draft.store(), true));
     differences = std::move(found.differences);
     settings_changes_ = draft.store().settings_changes();
+    // Objects without published settings would pass for those of the first release.
+    if (!found.transaction.empty() && !draft.store().published())
+      found.transaction.push_back(draft.store().publication(true));
     return Answer{.response = {}, .transaction = std::move(found.transaction)};
   })));
   log_differences(differences, log_);

@@ -120,8 +120,23 @@ class Migration(unittest.TestCase):
         source.chassis.vsctl("del-port", source.tap)
         time.sleep(3)
         api.update("port", {"id": port}, **{"binding:host_id": "n2"})
+        time.sleep(2)  # the server may correct rows after it has answered
         ping.send_signal(signal.SIGINT)
         ping.wait()
         sent, received = map(int, re.search(r"(\d+) packets transmitted, (\d+) received", (client.directory / "ping.log").read_text()).groups())
         self.assertGreater(sent, 150)
         self.assertLessEqual(sent - received, 45, "more than a second is lost")
+
+    def test_ports_that_the_server_has_released_from_their_hosts_keep_their_traffic(self):
+        bed = self.enterContext(Testbed(CONFIGURATION + "requested-chassis = false"))
+        rows = OriginalRows(bed)
+        port = rows.port(1, "n1")
+        client, server = bed.boot(port, rows.port(2, "n1"), chassis="n1")
+        api = self.enterContext(Provider(bed))
+        # An earlier release published no settings with that change.
+        settings, = [row for row in bed.rows("DNS") if "kiln-api-settings" in row["external_ids"]]
+        bed.nbctl("destroy", "DNS", settings["_uuid"])
+        api.update("port", {"id": port}, name="nic2")
+        time.sleep(1)  # the server may correct rows after it has answered
+        bed.settle()
+        self.assertEqual(bed.failures([Connection(client, server.ip4, "tcp", 22)]), [])
